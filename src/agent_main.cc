@@ -4,7 +4,7 @@
 #include "net/http/transport/static_build.h"
 
 namespace {
-constexpr cc::cli::Command kCommands[] = {{"agent", cc::cli::add_agent, "Keep files up to date with configs"},
+constexpr cc::cli::Command kCommands[] = {{"agent", cc::cli::add_agent, "Keep files in sync with configs"},
                                           {"run", cc::cli::add_run, "Start a program with its configs"}};
 constexpr cc::cli::CommandGroup kGroups[] = {{"Commands", kCommands}};
 }  // namespace

@@ -27,9 +27,8 @@ Result<ConfigKey> parse_key(std::string_view text) {
   if (parts.size() != 3 || parts[2] == "default") return wrong_usage(std::move(key).error());
   const std::string meant = fmt::format("{}/{}/default/{}", parts[0], parts[1], parts[2]);
   if (!ConfigKey::parse(meant)) return wrong_usage(std::move(key).error());
-  return wrong_usage(
-      translated("\"{}\" is not the address of a config, which is environment/application/cluster/name", text) +
-      did_you_mean(meant));
+  return wrong_usage(translated("\"{}\" is not a config address; use environment/application/cluster/name", text) +
+                     did_you_mean(meant));
 }
 
 Result<Where> parse_where(std::string_view text) {
@@ -42,7 +41,7 @@ Result<Where> parse_where(std::string_view text) {
     *member = rest.substr(0, slash);
     if (member->empty()) {
       return wrong_usage(
-          translated("\"{}\" is not the start of a config's address; use dev, dev/shop or dev/shop/default", text));
+          translated("\"{}\" is not a config address prefix; use dev, dev/shop or dev/shop/default", text));
     }
     rest = slash == std::string_view::npos ? "" : rest.substr(slash + 1);
   }

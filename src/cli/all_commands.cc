@@ -9,22 +9,22 @@ namespace {
 constexpr Command kConfigCommands[] = {
     {"publish", add_publish, "Publish a config from a file"},
     {"get", add_get, "Print a config or one value"},
-    {"set", add_set, "Change single values"},
-    {"edit", add_edit, "Change a config in an editor"},
+    {"set", add_set, "Change individual values"},
+    {"edit", add_edit, "Edit a config in your editor"},
     {"delete", add_delete, "Delete a config"},
     {"list", add_list, "List configs"},
     {"search", add_search, "Find text in configs"},
     {"history", add_history, "List changes and releases"},
     {"diff", add_diff, "Compare releases, files or environments"},
     {"explain", add_explain, "Show who set a value or a line"},
-    {"rollback", add_rollback, "Go back to an earlier state"},
+    {"rollback", add_rollback, "Roll back to an earlier state"},
     {"lint", add_lint, "Check files before you publish them"},
     {"schema", add_schema, "Manage JSON Schemas for configs"},
-    {"secret", add_secret, "Encrypt and decrypt single values"},
+    {"secret", add_secret, "Encrypt and decrypt individual values"},
 };
 
 constexpr Command kReleaseCommands[] = {
-    {"draft", add_draft, "Prepare content that clients do not see"},
+    {"draft", add_draft, "Save changes without publishing them"},
     {"change", add_change, "Open and review change requests"},
     {"gray", add_gray, "Publish to some instances first"},
     {"promote", add_promote, "Copy configs to another environment"},
@@ -34,8 +34,8 @@ constexpr Command kReleaseCommands[] = {
 
 constexpr Command kClientCommands[] = {
     {"run", add_run, "Start a program with its configs"},
-    {"agent", add_agent, "Keep files up to date with configs"},
-    {"watch", add_watch, "Report each change of configs"},
+    {"agent", add_agent, "Keep files in sync with configs"},
+    {"watch", add_watch, "Watch configs for changes"},
     {"instances", add_instances, "Show which clients read a config"},
 };
 
@@ -48,18 +48,18 @@ constexpr Command kAdministrationCommands[] = {
     {"app", add_app, "Manage applications and mappings"},
     {"notify", add_notify, "Manage notifications"},
     {"audit", add_audit, "Show the audit log"},
-    {"ldap", add_ldap, "Check the login with LDAP"},
-    {"completion", add_completion, "Complete commands in bash or zsh"},
+    {"ldap", add_ldap, "Troubleshoot LDAP login"},
+    {"completion", add_completion, "Set up completion for bash or zsh"},
 };
 
 constexpr Command kServerCommands[] = {
-    {"demo", add_demo, "Try a temporary node with an example"},
+    {"demo", add_demo, "Run a temporary node with sample data"},
     {"serve", add_serve, "Run a node"},
     {"node", add_node, "Check and maintain one node"},
-    {"cluster", add_cluster, "Show and change the cluster of nodes"},
+    {"cluster", add_cluster, "Inspect and manage the node cluster"},
     {"backup", add_backup, "Create, verify and restore backups"},
     {"deploy", add_deploy, "Install and operate on hosts"},
-    {"doctor", add_doctor, "Check the proxy before the nodes"},
+    {"doctor", add_doctor, "Check the proxy in front of the nodes"},
 };
 
 constexpr CommandGroup kCommandGroups[] = {
@@ -74,9 +74,9 @@ int run(int argc, char** argv) {
   use_language_of_environment();
   return run(
       argc, argv,
-      {.meaning = "A distributed configuration center: the server, its command line, and the operator's tool.",
+      {.meaning = "A distributed configuration center: server, command-line client and operations tool.",
        .start = "Start here:\n"
-                "  config-center demo                     try it with an example; leaves nothing behind\n"
+                "  config-center demo                     try it with sample data; leaves nothing behind\n"
                 "  config-center serve                    or run your own node\n"
                 "  config-center login --username admin\n"
                 "  config-center publish dev/shop/default/application.yaml --file application.yaml",

@@ -68,7 +68,7 @@ void add_options(Completion& completion, const CLI::App& command, std::string_vi
   std::set<std::string> seen;
   for (const CLI::App* at = &command; at != nullptr; at = at->get_parent()) {
     for (const CLI::Option* option : at->get_options()) {
-      if (at != &command && option->get_group() != "Options of every command") continue;
+      if (at != &command && option->get_group() != "Global options") continue;
       for (const std::string& name : option->get_lnames())
         if (seen.insert(name).second)
           add_if(completion.candidates, "--" + name, brief(option->get_description()), start);

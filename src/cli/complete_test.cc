@@ -19,8 +19,8 @@ class Complete : public testing::Test {
  protected:
   Complete() {
     root.fallthrough();
-    root.add_option("--server", text)->type_name("URL")->group("Options of every command");
-    root.add_option("-o,--output", text)->type_name("FORM")->group("Options of every command");
+    root.add_option("--server", text)->type_name("URL")->group("Global options");
+    root.add_option("-o,--output", text)->type_name("FORM")->group("Global options");
     CLI::App* get = root.add_subcommand("get", "Print the content; more");
     get->add_option("config", text)->type_name("CONFIG");
     get->add_option("--output-file", text, "Write here")->type_name("FILE");

@@ -129,11 +129,11 @@ int print_candidates(const CLI::App& root, Session& session, const std::vector<s
 
 void add_completion(CLI::App& root, Session& session) {
   auto shell = std::make_shared<std::string>();
-  CLI::App* command = add_command(root, "completion", "Print the script that completes commands in a shell");
+  CLI::App* command = add_command(root, "completion", "Print a shell completion script");
   command->add_option("shell", *shell, "bash or zsh")->required()->check(one_of({"bash", "zsh"}))->type_name("SHELL");
   command->footer(examples({
       "source <(config-center completion bash)                                     this shell",
-      "config-center completion bash > /etc/bash_completion.d/config-center       every bash",
+      "config-center completion bash > /etc/bash_completion.d/config-center       all bash sessions",
       "config-center completion zsh > /usr/local/share/zsh/site-functions/_config-center",
   }));
   on_run(*command, session,

@@ -232,7 +232,7 @@ void Session::tell_of_staleness(bool all_stale) {
   fmt::print(stderr, "{}\n",
              all_stale ? translated("warning: all servers that respond are stale, so their data may be out of date; "
                                     "to see why: config-center cluster check")
-                       : translated("a server is current again"));
+                       : translated("a server is up to date again"));
 }
 
 Session::Answer Session::send_to_any(Failover::Kind kind, const std::function<Answer(http::Client&)>& ask,
@@ -320,7 +320,7 @@ Error Session::error_of_answer(const http::ClientResponse& answer) {
     const std::string how = "config-center login" + (url == kDefaultServer ? "" : " --server " + url);
     error = std::move(error).with_advice(
         variable("CONFIG_CENTER_TOKEN") != nullptr
-            ? translated(". The token is from CONFIG_CENTER_TOKEN; unset it to use the one of: {}", how)
+            ? translated(". The token is from CONFIG_CENTER_TOKEN; unset it to use the one from: {}", how)
             : translated(". To log in: {}", how));
   } else if (error.code == Code::permission_denied && !details_of(error).contains("rule")) {
     error = std::move(error).with_advice(translated(". To see your user and permissions: config-center user whoami"));
@@ -376,7 +376,7 @@ Result<json::value> Session::json_of(const http::ClientResponse& answer) {
   json::value body = json::parse(answer.body, error);
   if (error) {
     TRY(const std::string url, server());
-    return fail(Code::corruption, translated("the response of {} is not JSON; is it a config-center server?", url));
+    return fail(Code::corruption, translated("the response from {} is not JSON; is it a config-center server?", url));
   }
   return body;
 }
@@ -398,20 +398,21 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
     json::value* const got = body.is_object() ? body.get_object().if_contains("items") : nullptr;
     if (got == nullptr || !got->is_array())
       return fail(Code::corruption,
-                  translated("the response of {} is not a list; is it a config-center server?", operation.path));
+                  translated("the response from {} is not a list; is it a config-center server?", operation.path));
     for (json::value& each : got->get_array())
       items.push_back(std::move(each));
     const json::value* const next = body.get_object().if_contains("next");
     const json::value* const rest = body.get_object().if_contains("remaining");
     if (next == nullptr || !next->is_string() || next->get_string().empty()) {
       if (body.get_object().contains("skips_secrets"))
-        add_notice(translated("the contents of secret configs were not searched; for that, name an application"));
+        add_notice(
+            translated("the contents of secret configs were not searched; to include them, specify an application"));
       return items;
     }
     page.cursor = next->get_string();
     if (rest != nullptr && rest->is_int64()) progress.set_rest(static_cast<std::uint64_t>(rest->get_int64()));
     if (options.limit != 0 && items.size() >= options.limit) {
-      notice = translated("there are more; to continue: --cursor {}", page.cursor);
+      notice = translated("more results available; to continue: --cursor {}", page.cursor);
       return items;
     }
   }
@@ -457,10 +458,10 @@ Result<> Session::print_checked(http::ClientRequest request, std::string_view wh
 }
 
 void add_shared_options(CLI::App& root, Session& session) {
-  const std::string group = "Options of every command";
+  const std::string group = "Global options";
   root.add_option("--server", session.server_option,
-                  "URL of a server: http://127.0.0.1:8848 (or CONFIG_CENTER_SERVER; default: the server of the last "
-                  "login). Several are separated by commas: if one is unavailable or stale, the next one is used")
+                  "Server URL: http://127.0.0.1:8848 (or CONFIG_CENTER_SERVER; default: the server of the last login). "
+                  "Separate multiple URLs with commas: if one is unavailable or stale, the next one is used")
       ->type_name("URL")
       ->group(group);
   root.add_option_function<std::string>(
@@ -473,7 +474,7 @@ void add_shared_options(CLI::App& root, Session& session) {
       ->type_name("FORM")
       ->group(group);
   root.add_option("--idempotency-key", session.idempotency_key,
-                  "Repeat a change whose result is unknown, with the ID from the error message")
+                  "Retry a change whose outcome is unknown, using the ID from the error message")
       ->type_name("ID")
       ->group(group);
   root.add_option("--ca-file", session.tls_option.ca,
@@ -485,16 +486,15 @@ void add_shared_options(CLI::App& root, Session& session) {
       ->type_name("FILE")
       ->group(group);
   root.add_option("--cert-key-file", session.tls_option.key,
-                  "PEM file with the key of the client certificate (or CONFIG_CENTER_CERT_KEY_FILE; login saves it)")
+                  "PEM file with the client certificate's private key (or CONFIG_CENTER_CERT_KEY_FILE; login saves it)")
       ->type_name("FILE")
       ->group(group);
 }
 
 void add_emergency(CLI::App& command, Session& session) {
   command
-      .add_option(
-          "--emergency", session.emergency,
-          "Publish without approvals and steps, and in freeze times, for this reason, which is recorded in the history")
+      .add_option("--emergency", session.emergency,
+                  "Bypass approvals, steps and freeze times; the reason is recorded in the history")
       ->check(Check([](const std::string& text) {
         return trim(text).empty() ? translated("give a reason for the emergency") : "";
       }))
@@ -514,18 +514,17 @@ void add_page_options(CLI::App& command, ListOptions& page) {
       ->capture_default_str()
       ->check(whole_number())
       ->type_name("N");
-  command.add_option("--cursor", page.cursor, "Continue after the end of an earlier list")->type_name("CURSOR");
+  command.add_option("--cursor", page.cursor, "Continue where a previous list left off")->type_name("CURSOR");
 }
 
 void add_consistency_options(CLI::App& command, ReadConsistency& read_consistency) {
   command
       .add_option("--consistency", read_consistency.consistency,
-                  "strong: include all changes acknowledged by any node; default: the data of the requested node")
+                  "strong: include all changes acknowledged by any node; default: whatever the responding node has")
       ->check(one_of({"strong"}))
       ->type_name("HOW");
   command
-      .add_option("--min-revision", read_consistency.min_revision,
-                  "Wait until the requested node has this revision, at most 10 s")
+      .add_option("--min-revision", read_consistency.min_revision, "Wait up to 10s for the node to reach this revision")
       ->check(whole_number())
       ->type_name("REVISION");
 }
@@ -546,7 +545,7 @@ std::string examples(std::initializer_list<std::string_view> lines) {
   std::string out = "\nExamples:\n";
   for (const std::string_view line : lines)
     out += fmt::format("  {}\n", line);
-  return out + "\nOptions of every command (--server, -o, --ca-file, ...): config-center help options";
+  return out + "\nGlobal options (--server, -o, --ca-file, ...): config-center help options";
 }
 
 }  // namespace cc::cli

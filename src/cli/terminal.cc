@@ -112,13 +112,13 @@ Result<std::string> ask(std::string_view question, bool secret) {
       // Destroyed after the terminal: a recorded signal takes effect when echo is on again.
       const DeferredSignals signals({SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGTSTP});
       ControllingTerminal terminal;
-      if (!terminal.is_open()) return fail(Code::unavailable, translated("no terminal for the question"));
+      if (!terminal.is_open()) return fail(Code::unavailable, translated("no terminal to prompt on"));
       if (secret) terminal.silence();  // first, because users may type before they see the question
       terminal.print(question);
       if (auto line = terminal.line(signals)) return *std::move(line);
       was_stopped = DeferredSignals::noted() == SIGTSTP;
     }
-    if (!was_stopped) return fail(Code::unavailable, translated("the answer is empty"));
+    if (!was_stopped) return fail(Code::unavailable, translated("nothing was entered"));
   }
 }
 

@@ -79,7 +79,7 @@ struct UnknownName {
 std::optional<UnknownName> unknown_application(Session& session, const std::string& name) {
   const KnownNames known = known_applications(session);
   if (!is_missing_in(known, name)) return std::nullopt;
-  return UnknownName{name, translated("there is no application \"{}\" that you may read", name),
+  return UnknownName{name, translated("there is no application \"{}\" that you can read", name),
                      near_miss(name, *known)};
 }
 
@@ -130,7 +130,7 @@ std::optional<UnknownName> unknown_place(Session& session, const std::string& pl
   const KnownNames environments = listed_names(session.list(contract::kListEnvironments), kNameOfItem);
   if (is_missing_in(environments, where->environment)) {
     return in_place({where->environment,
-                     translated("there is no environment \"{}\" that you may read", where->environment),
+                     translated("there is no environment \"{}\" that you can read", where->environment),
                      near_miss(where->environment, *environments)});
   }
   begin += where->environment.size() + 1;
@@ -273,8 +273,9 @@ Result<> check_user(Session& session, const std::string& name, std::vector<std::
     if (keys) seen.insert(seen.end(), keys->begin(), keys->end());
   }
   if (!is_missing_in(seen, name)) return {};
-  return fail(Code::not_found, translated("there is no user or access key \"{}\" in what you may read", name) +
-                                   did_you_mean(near_miss(name, seen)));
+  return fail(Code::not_found,
+              translated("there is no user or access key \"{}\" in the records that you can read", name) +
+                  did_you_mean(near_miss(name, seen)));
 }
 
 Result<> check_sources(Session& session, const std::string& place, const std::vector<std::string>& sources) {

@@ -139,7 +139,7 @@ std::string meant_command(const CLI::App& group, const std::vector<std::string>&
 std::string other_meaning_of(const std::string& word) {
   std::string line;
   if (word == "config")
-    line = translated("This command is for the settings of a node. For configs: config-center get, set, list, publish");
+    line = translated("This command is for node settings. For configs: config-center get, set, list, publish");
   if (word == "status")
     line = translated("This command is for an installation on hosts. For a server: config-center cluster status");
   if (word == "logs")
@@ -156,7 +156,7 @@ std::string other_meaning_of(const std::string& word) {
 
 std::string commands_to_choose_from(const CLI::App& group) {
   // Those at the top are too many for a line.
-  return group.get_parent() == nullptr ? "" : translated("; there are: {}", list_text(command_names(group)));
+  return group.get_parent() == nullptr ? "" : translated("; available: {}", list_text(command_names(group)));
 }
 
 std::string unknown_command_message(const CLI::App& group, const std::vector<std::string>& words) {

@@ -62,7 +62,7 @@ def test_all_tours_work_in_one_shell(home):  # noqa: F811
     assert printed[FIRST].count("warning:") == 2 and "clear text" in printed[FIRST]
     assert "redis.host=redis.dev\nredis.timeout=500\n" in printed["docs/users/shared-configs.md"]
     annas, administrators = printed["docs/users/secrets.md"].split(" as admin ")
-    assert "permission reveal" in annas and "exit status 1" in annas and "SEALED(" in annas
+    assert "reveal permission" in annas and "exit status 1" in annas and "SEALED(" in annas
     assert "t0ps3cret" not in annas and "correct horse" not in annas
     assert "correct horse" in administrators
     assert re.findall("greeting: (.*)", printed["docs/operators/three-nodes.md"]) == ["hello", *["still here"] * 2]

@@ -130,7 +130,7 @@ def test_runs_one_operation_at_a_time(shop):
     assert "restart" in refused and "deploy unlock" in refused
     broken = shop("deploy", "unlock", "--yes")
     output, _ = restart.communicate(timeout=120)
-    assert "removed the lock of" in broken and restart.returncode == 0, output
+    assert "removed the lock held by" in broken and restart.returncode == 0, output
     assert "no operation holds the lock" in shop("deploy", "unlock")
 
 

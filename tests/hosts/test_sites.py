@@ -87,7 +87,7 @@ def cut_the_link(shop, bed):
 
 def roll_back_without_the_site(shop, bed):
     with bed.cut("far2"):
-        assert "the site far was left out" in shop("deploy", "rollback", "--yes")
+        assert "the site far was skipped" in shop("deploy", "rollback", "--yes")
         assert "no secret was changed" in shop("deploy", "apply", "--rotate", "raft", expect=None)
     assert not (shop.folder / "secrets/raft.next").exists()
     assert {host for host, _ in shop.to_do()} == set(OBSERVERS)
@@ -102,7 +102,7 @@ def rotate_the_secrets(shop, bed):
             if (shop.folder / "secrets/raft.previous").exists() and "service config-center" in line:
                 running.send_signal(signal.SIGINT)
                 break
-        assert "repeat the command to continue" in running.communicate()[0]
+        assert "rerun the command to continue" in running.communicate()[0]
         assert "nobody is logged out" in shop("deploy", "apply")
     shop.request("GET", CONFIG, token=token)
     after = secrets_on(bed, "far1")

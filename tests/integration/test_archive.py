@@ -611,8 +611,8 @@ def test_commands(place, tmp_path):
         [server.address, server.role()] for server in postgres.servers
     ]
     assert command.json("cluster", "archive", "status")["endpoints"][0]["role"] == "primary"
-    assert command("cluster", "archive", "verify").stdout.endswith("no difference to the archive\n")
-    assert command("cluster", "archive", "rebuild", "--dry-run").stdout.startswith("would write all data")
+    assert command("cluster", "archive", "verify").stdout.endswith("no differences from the archive\n")
+    assert command("cluster", "archive", "rebuild", "--dry-run").stdout.startswith("would rewrite the nodes' data")
     assert "--yes" in command("cluster", "archive", "rebuild", expect=2).stderr
     postgres.sql("DELETE FROM config_center.release WHERE id = 1")
     assert (

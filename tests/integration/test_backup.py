@@ -61,7 +61,7 @@ def test_creates_a_node_from_a_backup_that_starts_and_answers(cli, node, tmp_pat
     publish_some(log_in(node), 30)
     made = cli.json("backup", "create", "--data-dir", node.data)
     told = cli("backup", "verify", made["name"], "--level", "restored", "--data-dir", node.data)
-    assert "a node that was restored from the backup started and answered" in told.stdout
+    assert "a node restored from the backup started and responded" in told.stdout
     listed = cli.json("backup", "list", "--data-dir", node.data)[0]
     assert listed["restored"] and listed["verified"]
     assert not (node.data / "tmp").exists() or not list((node.data / "tmp").iterdir())
@@ -133,7 +133,7 @@ def test_restore_reports_lost_changes_and_watchers_get_the_differences(cli, node
     node.stop()
     assert "add --replace" in cli(*restore, "--yes", expect=1).stderr
     asked = cli(*restore, "--replace", expect=2).stderr
-    assert "loses changes of 3 configs and 1 other change" in asked
+    assert "loses changes to 3 configs and 1 other change" in asked
     assert "would restore" in cli(*restore, "--replace", "--dry-run").stdout
     restored = cli.json(*restore, "--replace", "--yes")
     assert restored["aside"].startswith(str(node.data))

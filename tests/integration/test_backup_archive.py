@@ -242,7 +242,7 @@ def test_unavailable_archive_does_not_prevent_a_backup_that_refers_to_it(place, 
     told = cli("backup", "create", tmp_path / "today.ccbackup")
     assert "warning: cannot get the position of the archive: PostgreSQL at" in told.stderr
     assert "PostgreSQL at" in cli.json("backup", "show", tmp_path / "today.ccbackup")["archive"]["trouble"]
-    assert "not known: PostgreSQL at" in cli("backup", "show", tmp_path / "today.ccbackup").stdout
+    assert "unknown: PostgreSQL at" in cli("backup", "show", tmp_path / "today.ccbackup").stdout
     included = ("backup", "create", tmp_path / "other.ccbackup", "--archive", "included")
     refused = cli(*included, expect=1).stderr
     assert "cannot include the history of the archive in the backup (backup.archive): PostgreSQL at" in refused
@@ -377,7 +377,7 @@ def test_user_that_only_owns_a_prepared_schema_backs_up_and_restores(make_postgr
     before = postgres.sql(relations)
     told = cli("backup", "restore", tmp_path / "today.ccbackup", "--only-archive", "--replace", "--yes").stdout
     assert Rows.of(postgres) == then
-    prefix, drop = re.search(r"the previous data are in (\S+)\*; to delete them: (.*)", told).groups()
+    prefix, drop = re.search(r"the previous data is in (\S+)\*; to delete it: (.*)", told).groups()
     assert postgres.sql(f"SELECT count(*) FROM {prefix}release") == [("1",)]
     postgres.sql(drop, as_client=True)
     assert postgres.sql(relations) == before

@@ -23,10 +23,10 @@ def test_review_shows_what_changes_besides_the_text(admin, cli, guarded):
     same_text = shown(guarded, content="a: 1\n", format="text", secret=True)
     assert "the format changes from yaml to text" in same_text and "becomes secret" in same_text
     assert "no difference" not in same_text
-    assert "new config in the format text" in shown(guarded + ".new.yaml", content="a: 1\n", format="text")
+    assert "new config in text format" in shown(guarded + ".new.yaml", content="a: 1\n", format="text")
 
     admin.put(config(guarded), b"a: 2\n", query={"secret": "true"}, headers={"X-Config-Emergency": "test"}, expect=200)
-    assert "stops being secret" in shown(guarded, content="a: 2\n", secret=False)
+    assert "will no longer be secret" in shown(guarded, content="a: 2\n", secret=False)
     assert "will be deleted" in shown(guarded, delete=True)
 
 
@@ -140,7 +140,7 @@ def test_starts_a_gray_release_of_a_request(cli, admin, make_user, guarded):
     started = cli("change", "publish", number, "--gray", "canary", "--steps", "5%,100%", "--every", "1h")
     assert "started the gray release canary" in started.stdout and f"change publish {number}" in started.stderr
     assert "gray release canary" in cli("change", "list", ENVIRONMENT).stdout
-    assert "100 % at" in cli("gray", "list", guarded).stdout
+    assert "100% at" in cli("gray", "list", guarded).stdout
     cli("gray", "promote", guarded, "canary")
     assert admin.read(guarded).body == b"a: 2\n"
     assert f"(change request {number})" in cli("history", guarded).stdout
@@ -165,7 +165,7 @@ def test_names_the_other_configs_of_a_gray_release(cli, admin, make_user, guarde
         ("abandon", guarded, "canary", "--dry-run"),
         ("promote", guarded, "canary"),
     ):
-        assert f"applies also to {other}" in cli("gray", *action).stderr, action
+        assert f"also applies to {other}" in cli("gray", *action).stderr, action
     assert admin.read(other).body == b"c: 1\n"
 
 

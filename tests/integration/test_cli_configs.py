@@ -201,7 +201,7 @@ def test_failed_editor_does_not_lose_the_text(cli, admin, key):
 def test_new_application_is_reported_and_a_similar_name_needs_a_confirmation(cli, admin, file):
     admin.publish("dev/warehouse/default/a.yaml", b"a: 1\n")
     told = cli("publish", "dev/warehuose/default/a.yaml", "--file", file, "--dry-run").stderr
-    assert 'makes the application "warehuose"; did you mean "warehouse"?' in told
+    assert 'creates the application "warehuose"; did you mean "warehouse"?' in told
     status, shown = on_terminal(
         cli, "publish", "dev/warehuose/default/a.yaml", "--file", file, prompt="[y/N]", answer="n\n"
     )

@@ -163,8 +163,8 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
     package = tmp_path / "other.deb"
     package.write_bytes(b"no package")
     assert "script/package" in unreachable("deploy", "plan", "--package", package, expect=1).stderr
-    assert "give the package" in unreachable("deploy", "plan", expect=2).stderr
-    assert "give the package" in unreachable("deploy", "apply", expect=2).stderr
+    assert "specify the package" in unreachable("deploy", "plan", expect=2).stderr
+    assert "specify the package" in unreachable("deploy", "apply", expect=2).stderr
     assert "a cannot be reached" in unreachable("deploy", "verify", expect=1).stdout
     assert "a cannot be reached" in unreachable("deploy", "status", expect=1).stdout
     assert "components: app" in unreachable("deploy", "status", "--component", "database", expect=2).stderr
@@ -185,7 +185,7 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
     assert "no node could make a backup:\n  a:" in unreachable("deploy", "backup", expect=1).stderr
     assert "already contains a" in unreachable("deploy", "scale", "out", "--host", "a", expect=2).stderr
     assert "does not contain b" in unreachable("deploy", "scale", "in", "--host", "b", expect=2).stderr
-    assert "no replica" in unreachable("deploy", "failover", "database", expect=2).stderr
+    assert "no database replica" in unreachable("deploy", "failover", "database", expect=2).stderr
     assert "deploys no database" in unreachable("deploy", "failover", "database", "--move-to", "a", expect=2).stderr
     assert "no Sentinels" in unreachable("deploy", "failover", "cache", expect=2).stderr
     unreachable("deploy", "diagnose", "--output-file", tmp_path / "diagnosis.tar.gz")

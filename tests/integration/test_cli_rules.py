@@ -125,8 +125,8 @@ def test_an_old_word_fails_and_names_the_new_command(tmp_path, language, hint):
         ("revert", 'did you mean "rollback"?'),
         ("environments", 'did you mean "env"?'),
         ("help pubish", 'did you mean "publish"?'),
-        ("secret", "there are: encrypt, decrypt"),
-        ("secret frobnicate", "there are: encrypt, decrypt"),
+        ("secret", "available: encrypt, decrypt"),
+        ("secret frobnicate", "available: encrypt, decrypt"),
         ("key add shop --env prod", 'did you mean "--environment"?'),
         ("keys", 'did you mean "key"?'),
         ("list --key-file client.key", 'did you mean "--cert-key-file"?'),
@@ -144,7 +144,7 @@ def test_an_old_word_fails_and_names_the_new_command(tmp_path, language, hint):
         ("audit --action config.publsh --export -", 'did you mean "config.publish"?'),
         ("audit --outcome emergency", 'did you mean "--emergency"?'),
         ("audit --outcome denied", 'did you mean "permission_denied"?'),
-        ("audit --outcome success", "there are: done, "),
+        ("audit --outcome success", "available: done, "),
         ("audit --since 1h --until 2h", "the period is empty"),
     ],
 )
@@ -420,7 +420,7 @@ def test_get_prints_no_value_of_a_secret_config_without_permission(run, admin, m
     admin.publish(key, b"password: hunter2\n", secret="true")
     assert run("get", key, "password").stdout == "hunter2\n"
     viewer = Command(tmp_path, node, CONFIG_CENTER_TOKEN=make_user("viewer").token)
-    assert "permission reveal" in viewer("get", key, "password", expect=1).stderr
+    assert "reveal permission" in viewer("get", key, "password", expect=1).stderr
 
 
 def test_set_removes_keys_and_keeps_the_rest(run, admin, key):

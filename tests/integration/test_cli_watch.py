@@ -53,12 +53,12 @@ def test_command_does_not_run_with_a_masked_secret(cli, admin, make_user, app, k
     out = tmp_path / "out"
     cli.variables["CONFIG_CENTER_TOKEN"] = make_user("viewer").token
     assert (
-        "requires the permission reveal"
+        "requires the reveal permission"
         in cli("watch", key, "--initial", "--once", "--exec", f"cat > {out}", expect=1).stderr
     )
     assert not out.exists()
     told = cli("watch", f"dev/{app}", "--initial", "--timeout", "200ms", "--exec", f"cat >> {out}").stderr
-    assert "requires the permission reveal" in told and out.read_text() == "readable"
+    assert "requires the reveal permission" in told and out.read_text() == "readable"
 
 
 def test_reports_a_failing_command_once(cli, admin, key):

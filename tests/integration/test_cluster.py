@@ -184,7 +184,7 @@ def test_recover_needs_a_stopped_node(cli, node, tmp_path):
     assert "there is no log" in cli("cluster", "recover", "--data-dir", tmp_path / "mistyped", "--yes", expect=1).stderr
     assert not (tmp_path / "mistyped").exists()
     asked = cli("cluster", "recover", "--data-dir", node.data, expect=2).stderr
-    assert "are lost" in asked and "--yes" in asked
+    assert "had is lost" in asked and "--yes" in asked
     cli("cluster", "recover", "--data-dir", node.data, "--node-id", "0", expect=2)
 
 
@@ -213,6 +213,6 @@ def test_comparison_continues_without_a_stopped_node(node, cli):
     down = f"http://127.0.0.1:{free_port()}"
     done = cli("cluster", "status", "--checksum", "--server", f"{node.url},{down}", expect=1)
     rows = done.stdout.splitlines()
-    assert node.url in rows[1] and down in rows[2] and "not reached" in rows[2]
+    assert node.url in rows[1] and down in rows[2] and "unreachable" in rows[2]
     assert "1 of 2 nodes compared: the result is incomplete" in done.stdout and "identical" not in done.stdout
     assert "cannot reach 1 of 2 nodes" in done.stderr

@@ -117,7 +117,7 @@ def test_compares_only_places_of_the_same_kind(admin, cli, places):
     assert "different kinds" in cli("diff", "staging", places[1], expect=1).stderr
     admin.get("/v1/compare", query={"left": "staging"}, expect=400)
     assert "no environment" in cli("diff", "stagin", "prod", expect=1).stderr
-    assert "give a second part to compare with" in cli("diff", "staging", expect=2).stderr
+    assert "specify a second place to compare with" in cli("diff", "staging", expect=2).stderr
 
 
 def test_shows_the_texts_of_configs_with_the_same_keys(admin, cli, places):

@@ -183,7 +183,7 @@ def test_ends_with_its_node(start):
     demo.said("Ctrl-C")
     os.kill(demo.node_process(), signal.SIGKILL)
     assert demo.status() == 1
-    demo.said("the node has ended")
+    demo.said("the node exited")
     assert demo.left_behind() == []
 
 

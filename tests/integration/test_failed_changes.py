@@ -97,7 +97,7 @@ def test_mark_by_anonymous_instances_is_not_conclusive(node, admin, cli, app, ke
         admin.publish(key, content("bad"))
         assert failed_change(admin, app, fleet)["failure"]["inconclusive"]
     assert "not conclusive" in chat("found that instances fail")[-1]
-    assert "not conclusive" in cli("history", f"prod/{app}").stdout
+    assert "inconclusive" in cli("history", f"prod/{app}").stdout
 
 
 @pytest.mark.parametrize(

@@ -680,8 +680,8 @@ def test_change_request_warns_if_its_gray_release_selects_no_instance(cli, admin
     request = {"title": "gray", "configs": [{"key": key, "content": GRAY.decode()}]}
     number = admin.post("/v1/change-requests", request, expect=201).json()["number"]
     publish = ("change", "publish", number, "--gray", "canary", "--yes")
-    assert "selects none" in cli(*publish, "--label", "canray").stderr
-    assert "selects none" not in cli(*publish, "--address", instance.address).stderr
+    assert "matches no instance" in cli(*publish, "--label", "canray").stderr
+    assert "matches no instance" not in cli(*publish, "--address", instance.address).stderr
 
 
 def test_works_on_the_command_line(cli, admin, instance, key, tmp_path):
@@ -690,7 +690,7 @@ def test_works_on_the_command_line(cli, admin, instance, key, tmp_path):
     canary = ("--name", "canary", "--percent", "20%", "--file", new)
     assert "+color=gray" in cli("gray", "start", key, *canary, "--dry-run").stdout
     assert the_only(admin, key) is None
-    assert "20 % of all instances" in cli("gray", "start", key, *canary, "-m", "try it").stdout
+    assert "20% of all instances" in cli("gray", "start", key, *canary, "-m", "try it").stdout
     assert "already" in cli("gray", "start", key, *canary, expect=1).stderr
     have = who_has(instance)
     told = cli("gray", "list", key).stdout
@@ -700,9 +700,9 @@ def test_works_on_the_command_line(cli, admin, instance, key, tmp_path):
     assert cli("get", key, "--gray", "canary", binary=True).stdout == GRAY
     assert cli("instances", key).stdout.count("canary") == len(have)
     assert (
-        "50 %" in cli("gray", "change", key, "canary", "--percent", "50", "--steps", "75%,100%", "--every", "1h").stdout
+        "50%" in cli("gray", "change", key, "canary", "--percent", "50", "--steps", "75%,100%", "--every", "1h").stdout
     )
-    assert "75 % at" in cli("gray", "list", key).stdout
+    assert "75% at" in cli("gray", "list", key).stdout
     assert (
         "label blue, 10.0.0.0/24"
         in cli("gray", "change", key, "canary", "--label", "blue", "--address", "10.0.0.0/24", "--hold").stdout

@@ -261,7 +261,7 @@ def test_restore_tells_clients_of_a_config_that_was_forgotten_since_the_backup(m
     seen = admin.publish("dev/shop/default/other.yaml", "a: 1\n")["revision"]
     wait_until(lambda: admin.get(releases(gone)).status == 404, "the deleted config is forgotten")
     node.stop()
-    assert "this list lacks configs" in command("backup", "compare", backup).stdout
+    assert "this list omits configs" in command("backup", "compare", backup).stdout
     (tmp_path / "since.json").write_text(command("backup", "compare", backup, "-o", "json").stdout)
     command("backup", "restore", backup, "--since", tmp_path / "since.json", "--replace", "--yes")
     node.start()

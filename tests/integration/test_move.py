@@ -213,7 +213,7 @@ def test_a_user_who_only_has_the_same_name_gets_no_rights(cli, admin, plan, pro)
 
 def test_a_move_does_not_open_configs_that_were_here_before(cli, anyone, admin, plan, pro):
     admin.publish("prod/application/default/ours.yaml", "a: 1")
-    assert "anybody could then also read" in cli("apply", plan, expect=1).stdout
+    assert "anyone could then also read" in cli("apply", plan, expect=1).stdout
     anyone.get("/v1/configs/prod/application/default/ours.yaml", expect=401)
 
 
@@ -372,7 +372,7 @@ def test_a_repeated_move_names_the_logins_that_have_changed_in_nacos(cli, plan, 
     move_nacos(cli, plan)
     nacos.users = {"nacos": "nacos", "order": "pay123", "later": "order123"}
     output = move_nacos(cli, plan)
-    assert "cannot log in here\n  later\n" in output and "the same is done here\n  order, pay\n" in output
+    assert "cannot log in here\n  later\n" in output and "the same changes here\n  order, pay\n" in output
 
 
 def test_a_team_gets_no_configs_by_taking_the_name_of_their_application(cli, admin, plan, nacos):

@@ -53,7 +53,7 @@ def test_access_key_has_its_role_only_in_its_place(pipeline, admin, make_user, a
         in pipeline("publish", f"prod/{app}/default/application.yaml", "--file", "-", input="a: 1\n", expect=1).stderr
     )
     admin.put(config(key), b"password: x\n", query={"secret": "true"}, expect=200)
-    assert "permission reveal" in pipeline("get", key, expect=1).stderr, "a pipeline publishes, and is no application"
+    assert "reveal permission" in pipeline("get", key, expect=1).stderr, "a pipeline publishes, and is no application"
     assert "may not" in pipeline("user", "list", expect=1).stderr
 
     publisher = make_user("publisher")

@@ -208,14 +208,12 @@ def test_asks_for_missing_environment_specific_keys(admin, cli, app):
 
 
 def test_environment_specific_keys_can_be_set_globally_and_per_application(admin, cli, make_user, app, keys):
-    assert "recognised without patterns" in cli("env", "keys", "list").stdout
+    assert "recognized without patterns" in cli("env", "keys", "list").stdout
     cli("env", "keys", "add", "server.port", "!spring.datasource.password", "--app", app)
     [changed] = promote(admin, app, dry_run=True)["configs"]
     assert changed["kept"] == ["server.port", "spring.datasource.url"]
     cli("env", "keys", "delete", "server.port", "--app", app)
-    assert (
-        "there is no pattern server.port" in cli("env", "keys", "delete", "server.port", "--app", app, expect=1).stderr
-    )
+    assert "pattern server.port not found" in cli("env", "keys", "delete", "server.port", "--app", app, expect=1).stderr
     cli("env", "keys", "reset", "--app", app)
     try:
         admin.put("/v1/environment-keys", {"patterns": ["!*"]}, expect=200)

@@ -208,6 +208,6 @@ def test_new_contents_cancel_the_schedule_and_say_so(admin, cli, make_user, guar
     cli("change", "publish", request["number"], "--at", "2096-01-01T00:00")
     assert "scheduled" not in cli("change", "update", request["number"], "--title", "Better").stdout
     told = cli("change", "update", request["number"], guarded, "--file", "-", input="a: 3\n").stdout
-    assert "cancelled the publish that was scheduled" in told
+    assert "canceled the publish that was scheduled" in told
     last = read(admin, request)["events"][-1]
     assert (last["what"], last["text"]) == ("unschedule", "the contents have changed")

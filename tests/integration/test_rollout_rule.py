@@ -99,7 +99,7 @@ def test_a_pipeline_waits_until_its_change_is_published_for_all(node, admin, tmp
     assert "would be rolled out" in pipeline(*apply, "--dry-run").stderr
 
     applied = pipeline(*apply, "-o", "json")
-    assert applied.stderr.count("at once") == 2, "once for each config"
+    assert applied.stderr.count("immediately") == 2, "once for each config"
     done = json.loads(applied.stdout)
     assert done["rollout"]["status"] == "published"
     assert {each["key"].split("/")[-1]: (each["version"], each.get("at_once")) for each in done["published"]} == {
@@ -111,7 +111,7 @@ def test_a_pipeline_waits_until_its_change_is_published_for_all(node, admin, tmp
     assert release["author"].startswith("key:") and release["comment"] == "larger"
     assert place.content() == NEW
     (tmp_path / "shop/default/later.yaml").write_bytes(NEW)
-    assert pipeline(*apply).stderr.count("at once") == 1
+    assert pipeline(*apply).stderr.count("immediately") == 1
 
 
 def test_a_stop_has_its_own_exit_status_and_keeps_the_draft(node, admin, cli):
@@ -136,7 +136,7 @@ def test_a_stopped_apply_names_what_it_has_published(node, admin, cli, tmp_path)
         place.abandon(name)
         err = waiting.communicate()[1]
     assert waiting.returncode == 3
-    assert "new.yaml was published at once" in err and "its content was not published" in err
+    assert "new.yaml was published immediately" in err and "its content was not published" in err
 
 
 @pytest.mark.parametrize("reason", ["withdrawn", "sent back", "other contents"])
@@ -180,9 +180,9 @@ def test_a_second_change_is_refused_and_the_same_one_waits_too(node, admin, cli)
     assert name in cli("set", place.key, "a=3", expect=1).stderr
     with started(cli, "publish", place.key, "-f", "new.yaml") as waiting:
         assert "rolling out" in waiting.stderr.readline()
-        assert "50 %" in waiting.stderr.readline()
+        assert "50%" in waiting.stderr.readline()
         waiting.send_signal(signal.SIGINT)
-        assert "may go on" in waiting.communicate()[1]
+        assert "may continue" in waiting.communicate()[1]
     assert place.running() == [name]
 
 
@@ -350,7 +350,7 @@ def test_a_command_waits_through_a_restart_and_a_restored_rollout_is_paused(make
         [name] = place.running()
         made = back_up(cli, node, tmp_path / "backups")
         node.stop()
-        assert any("no server answers" in line for line in waiting.stderr)
+        assert any("no server is responding" in line for line in waiting.stderr)
         node.start()
         cli("gray", "promote", place.key, name, "--emergency", "now")
         assert "published 1 config" in waiting.communicate()[0]

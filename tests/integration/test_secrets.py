@@ -486,7 +486,7 @@ def publisher(node, make_user, tmp_path):
 
 def assert_requires_reveal(command, *words):
     refused = command(*words, expect=1)
-    assert "reading its content requires the permission reveal" in refused.stderr and refused.stdout == "", words
+    assert "reading its content requires the reveal permission" in refused.stderr and refused.stdout == "", words
 
 
 def test_commands_do_not_take_the_mask_for_the_content(admin, publisher, secret, tmp_path):

@@ -238,4 +238,4 @@ def test_set_overrides_an_inherited_key(admin, cli, env, app):
     cli("set", own, "redis.pool=9", "--add")
     assert admin.read(own).body == b"redis:\n  timeout: 500\n  pool: 9\n"
     # It would replace the config of the cluster default.
-    assert "there is no" in cli("set", own.replace("/default/", "/east/"), "redis.pool=1", "--add", expect=1).stderr
+    assert "not found" in cli("set", own.replace("/default/", "/east/"), "redis.pool=1", "--add", expect=1).stderr

@@ -301,7 +301,7 @@ def test_imports_zips_of_other_systems_and_products(cli, app, tmp_path):
         "--to",
         f"dev/{app}",
     )
-    assert "export of Nacos" in done.stderr
+    assert "export from Nacos" in done.stderr
     assert configs_of(cli, f"dev/{app}/default")[f"{app}/default/order-service"][0] == "yaml"
 
     cli(

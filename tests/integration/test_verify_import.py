@@ -182,7 +182,7 @@ def test_the_output_begins_with_cause_and_cure_and_ends_with_what_was_not_checke
         for number in range(100):
             nacos.publish(f"7f3a/many/{number}.txt", "y")
         lines = cli("apply", *source, "--verify-only", expect=1).stdout.splitlines()
-    assert lines[0] == "A config has another text (100)" and "repeat the import" in lines[1] and len(lines) < 20
+    assert lines[0] == "A config has different text (100)" and "rerun the import" in lines[1] and len(lines) < 20
     assert all(line.startswith("  - ") for line in lines[lines.index("Not checked:") + 1 :])
 
 

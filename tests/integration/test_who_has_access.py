@@ -34,7 +34,7 @@ def test_auditor_sees_a_change_request_without_its_contents(node, admin, auditor
     assert "-value" in str(admin.items("/v1/audit", **comments))
     assert "-value" not in str(auditor.items("/v1/audit", **comments))
     cli = Command(tmp_path / "auditor", node, CONFIG_CENTER_TOKEN=auditor.token)
-    assert f"{key}: you may not see its content" in cli("change", "show", request["number"]).stdout
+    assert f"{key}: you do not have permission to see its content" in cli("change", "show", request["number"]).stdout
     auditor.get(config(key), expect=403)
     review(auditor, request, "comment", text="no", expect=403)
 

@@ -282,7 +282,7 @@ def test_test_alert_that_does_not_arrive_fails(alertmanager, endpoint):
         "6s",
         expect=1,
     )
-    assert "sending by webhook failed" in said
+    assert "sending via webhook failed" in said
     said = alertmanager.command(
         "deploy", "monitoring", "test-alert", "opreators", "--alertmanager", alertmanager.alertmanager.url, expect=1
     )

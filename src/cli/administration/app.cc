@@ -73,9 +73,9 @@ Result<bool> is_known_application(Session& session, const contract::ApplicationC
     const auto there = session.find(contract::kReadApplication, {change.name});
     if (there) return there->has_value();
     if (there.error().code != Code::permission_denied) return fail(there.error());
-    return fail(
-        Code::permission_denied,
-        translated("you may not add this application: ask an administrator, or name a team that you run with --team"));
+    return fail(Code::permission_denied,
+                translated("you do not have permission to add this application: ask an administrator, or specify a "
+                           "team that you administer with --team"));
   }
   TRY(const auto all, session.list(contract::kListApplications));
   return std::ranges::any_of(all, [&](const Application& each) { return each.name == change.name; });
@@ -96,7 +96,7 @@ Result<> add_application(Session& session, const AppOptions& options) {
 Result<> set_application(Session& session, const AppOptions& options) {
   const contract::ApplicationChange change = application_change(options);
   if (contract::to_json(change).as_object().empty())
-    return wrong_usage(translated("give the changes: --team, --description, --reader or --anonymous-read"));
+    return wrong_usage(translated("specify what to change: --team, --description, --reader or --anonymous-read"));
   TRYV(session.call(contract::kReadApplication, {change.name}));
   if (!options.open_in.empty() && !ApplicationNames(session).is_shared(change.name))
     session.notice = translated(
@@ -112,7 +112,7 @@ std::string deletion_text(const contract::DeletedApplication& preview) {
                               each.instances, each.key);
   }
   if (preview.may_have_more_instances)
-    text += translated("There may be more instances: a node has not answered, or has just started.\n");
+    text += translated("There may be more instances: a node did not respond or has just started.\n");
   return text + translated("A rollback can bring back the configs, but nothing else.\n");
 }
 
@@ -159,7 +159,7 @@ void add_app(CLI::App& root, Session& session) {
       {"config-center app list", "config-center app add shop", "config-center app cluster add dev shop beijing"}));
   const auto named = [&](const std::string& name, const std::string& meaning) {
     CLI::App* command = add_command(*group, name, meaning);
-    command->add_option("name", options->change.name, "Name of the application")->required()->type_name("APP");
+    command->add_option("name", options->change.name, "Application name")->required()->type_name("APP");
     return command;
   };
 
@@ -173,26 +173,24 @@ void add_app(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return show_application(session, options->change.name); });
 
   command = named("add", "Add an application");
-  command->add_option("--team", options->change.team, "Team of the application")->type_name("TEAM");
+  command->add_option("--team", options->change.team, "Team that owns the application")->type_name("TEAM");
   add_members(*command, *options);
   add_dry_run(*command, session);
   command->footer(examples({"config-center app add shop", "config-center app add cart --team sales"}));
   on_run(*command, session, [&session, options] { return add_application(session, *options); });
 
   command = named("set", "Change team, description, readers or anonymous access; omitted options stay unchanged");
-  CLI::Option* team =
-      command->add_option("--team", options->change.team, "Team of the application; \"\": none")->type_name("TEAM");
-  command
-      ->add_option("--config", options->config,
-                   "Of the shared application: give the team only the config with this name")
+  CLI::Option* team = command->add_option("--team", options->change.team, "Team that owns the application; \"\": none")
+                          ->type_name("TEAM");
+  command->add_option("--config", options->config, "For the shared application: assign only this config to the team")
       ->needs(team)
       ->type_name("NAME");
   command
       ->add_option("--anonymous-read", options->open_in,
-                   "In this environment, allow reading its configs without a credential, except secret ones")
+                   "Allow anonymous reads of its non-secret configs in this environment")
       ->allow_extra_args(false)
       ->type_name("ENV");
-  command->add_option("--no-anonymous-read", options->close_in, "In this environment, require a credential again")
+  command->add_option("--no-anonymous-read", options->close_in, "Require credentials again in this environment")
       ->allow_extra_args(false)
       ->type_name("ENV");
   add_members(*command, *options);

@@ -37,7 +37,7 @@ std::string access_reasons_text(const contract::AccessEntry& entry, const Applic
     } else if (reason.source == "key") {
       all.push_back(translated("{} (access key created by {})", grant, entry.created_by));
     } else if (reason.source == "implied") {
-      all.push_back(translated("{} (implied by a team or the role keys)", grant));
+      all.push_back(translated("{} (implied by a team or the keys role)", grant));
     } else {
       all.push_back(grant);
     }
@@ -91,7 +91,7 @@ Result<> report_access(Session& session, const AccessReportOptions& options) {
 void add_app_access(CLI::App& app, Session& session) {
   auto options = std::make_shared<AccessReportOptions>();
   CLI::App* command = add_command(app, "access", "Show who can read, reveal and publish its configs, and why");
-  command->add_option("name", options->query.application, "Name of the application")->required()->type_name("APP");
+  command->add_option("name", options->query.application, "Application name")->required()->type_name("APP");
   command->add_option("--environment", options->query.environment, "Only in this environment")->type_name("ENV");
   command->add_option("--config", options->query.config, "For the shared config with this name, which a team can own")
       ->type_name("NAME");

@@ -50,7 +50,7 @@ Result<> must_be_there(Session& session, const AppClusterOptions& options) {
   TRY(const bool there, is_there(session, options));
   if (there) return {};
   return fail(Code::not_found,
-              translated("there is no cluster {}; to list the clusters: config-center app cluster list {}/{}",
+              translated("cluster {} not found; to list the clusters: config-center app cluster list {}/{}",
                          name_of(options), options.environment, options.application));
 }
 
@@ -84,17 +84,15 @@ Result<> remove_cluster(Session& session, const AppClusterOptions& options) {
 
 void add_app_cluster(CLI::App& app, Session& session) {
   auto options = std::make_shared<AppClusterOptions>();
-  CLI::App* group =
-      add_command(app, "cluster",
-                  "Manage the clusters of applications (variants of the configuration, for example for a site)")
-          ->require_subcommand(1);
+  CLI::App* group = add_command(app, "cluster", "Manage application clusters (config variants, such as one per site)")
+                        ->require_subcommand(1);
   group->footer(
       examples({"config-center app cluster list dev/shop", "config-center app cluster add dev shop beijing"}));
   const auto named = [&](const std::string& name, const std::string& meaning) {
     CLI::App* command = add_command(*group, name, meaning);
     command->add_option("environment", options->environment, "Environment")->required()->type_name("ENV");
     command->add_option("application", options->application, "Application")->required()->type_name("APP");
-    command->add_option("cluster", options->name, "Name of the cluster")->required()->type_name("CLUSTER");
+    command->add_option("cluster", options->name, "Cluster name")->required()->type_name("CLUSTER");
     return command;
   };
 
@@ -110,7 +108,7 @@ void add_app_cluster(CLI::App& app, Session& session) {
   command->footer(examples({"config-center app cluster add dev shop beijing --description \"the site in Beijing\""}));
   on_run(*command, session, [&session, options] { return create_app_cluster(session, *options); });
 
-  command = named("set", "Change the description of a cluster");
+  command = named("set", "Change a cluster's description");
   command->add_option("--description", options->description, "Description of the cluster")
       ->required()
       ->type_name("TEXT");
@@ -118,7 +116,7 @@ void add_app_cluster(CLI::App& app, Session& session) {
   command->footer(examples({"config-center app cluster set dev shop beijing --description \"the second site\""}));
   on_run(*command, session, [&session, options] { return set_cluster(session, *options); });
 
-  command = named("delete", "Delete a cluster without configs");
+  command = named("delete", "Delete a cluster that has no configs");
   add_yes(*command, session);
   add_emergency(*command, session);
   add_dry_run(*command, session);

@@ -58,7 +58,7 @@ class Lines {
                 translated_plural(complete, "the export was interrupted after {} audit record: {}",
                                   "the export was interrupted after {} audit records: {}", complete,
                                   failure != nullptr ? translated_error(error_from_json(*failure).value_or(Error{}))
-                                                     : translated("the end is missing")));
+                                                     : translated("the response is truncated")));
   }
 
  private:
@@ -148,17 +148,18 @@ Result<> audit(Session& session, const AuditOptions& options) {
 void add_audit(CLI::App& root, Session& session) {
   auto options = std::make_shared<AuditOptions>();
   CLI::App* command = add_command(root, "audit", "Show the audit log, newest first");
-  command->add_option("--actor", options->filter.actor, "By this user or access key")->type_name("NAME");
+  command->add_option("--actor", options->filter.actor, "Only actions by this user or access key")->type_name("NAME");
   command->add_option("--action", options->filter.action, "Action, such as config.publish or login")
       ->type_name("ACTION");
-  command->add_option("--target", options->filter.target, "Prefix of the object's name")->type_name("PREFIX");
+  command->add_option("--target", options->filter.target, "Only targets that start with this prefix")
+      ->type_name("PREFIX");
   command->add_option("--outcome", options->filter.outcome, "done, or the error: permission_denied, ...")
       ->type_name("OUTCOME");
-  command->add_flag("--emergency", options->filter.emergency, "Only emergencies");
-  command->add_flag("--config-changes", options->filter.config_changes, "Only changes of configs and gray releases");
+  command->add_flag("--emergency", options->filter.emergency, "Only emergency publishes");
+  command->add_flag("--config-changes", options->filter.config_changes, "Only changes to configs and gray releases");
   add_period_options(*command, options->period);
   command
-      ->add_option("--export", options->export_file, "Write all matching records as JSON lines; - is standard output")
+      ->add_option("--export", options->export_file, "Write all matching records as JSON lines; - for standard output")
       ->type_name("FILE");
   add_page_options(*command, options->page);
   command->footer(examples({

@@ -24,7 +24,7 @@ Result<> check_audit_word(std::string_view option, const std::string& word, cons
   if (word.empty() || std::ranges::find(known, word) != known.end()) return {};
   const std::string meant = word == "emergency" ? "--emergency" : near_miss(word, known);
   return wrong_usage(translated("{}: unknown value \"{}\"", option, word) +
-                     (meant.empty() ? translated("; there are: {}", list_text(known)) : did_you_mean(meant)));
+                     (meant.empty() ? translated("; available: {}", list_text(known)) : did_you_mean(meant)));
 }
 
 Result<std::vector<AuditRecord>> newest_records(Session& session, const AuditFilter& filter, std::size_t count) {

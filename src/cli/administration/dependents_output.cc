@@ -40,8 +40,7 @@ std::string dependents_text(const std::vector<contract::Dependent>& all, Effects
   std::string text = dependents_table(all, effects);
   if (has("access_key", "kept")) {
     text += translated(
-        "Access keys of applications stay valid, and the user may have copies. Give the applications new ones, then "
-        "run: "
+        "Application access keys stay valid, and the user may have copies. Give the applications new ones, then run: "
         "config-center key delete ID\n");
   }
   if (has("access_key", "ended") || has("access_key", "paused"))

@@ -78,7 +78,7 @@ std::string copy_text(const contract::CopiedEnvironment& copy, const std::string
   for (const std::string& key : copy.with_gray_releases)
     text += translated("warning: the gray releases of {} are not copied", key) + "\n";
   if (copy.configs.empty()) return text;
-  return text + translated("warning: the copies have the addresses and passwords of {}", from) + "\n";
+  return text + translated("warning: the copies keep the addresses and passwords from {}", from) + "\n";
 }
 
 Result<> copy_environment(Session& session, const std::string& from, const EnvironmentChange& created) {
@@ -119,7 +119,7 @@ Result<> set_environment(Session& session, const EnvOptions& options) {
   TRY(const EnvironmentChange change, environment_change(options));
   if (contract::to_json(change).as_object().empty()) {
     return wrong_usage(
-        translated("no changes: give --description, --order, --color, --production, --refuse-warnings, --approvals, "
+        translated("no changes: specify --description, --order, --color, --production, --refuse-warnings, --approvals, "
                    "--freeze, --steps or --exempt"));
   }
   TRY(const auto before, session.call(contract::kReadEnvironment, {change.name}));
@@ -138,24 +138,23 @@ void add_look(CLI::App& command, EnvOptions& options) {
   std::vector<std::string> colors(kEnvironmentColors.begin(), kEnvironmentColors.end());
   colors.emplace_back("none");
   command.add_option("--description", options.change.description, "Description of the environment")->type_name("TEXT");
-  command.add_option("--order", options.change.order, "Position in lists, from 1; 0: after all others")
+  command.add_option("--order", options.change.order, "Position in lists, starting at 1; 0: last")
       ->type_name("N")
       ->check(between(0, 1'000'000));
   command.add_option("--color", options.change.color, fmt::format("In the console: {}", fmt::join(colors, ", ")))
       ->type_name("NAME")
       ->check(one_of(colors));
-  command.add_flag("--production", options.production,
-                   "Mark as production in the console, because changes affect users");
+  command.add_flag("--production", options.production, "Highlight as a production environment in the console");
   command
       .add_option("--refuse-warnings", options.refuse_warnings,
-                  "Reject contents that parsers read differently: all, none, or rule codes from lint")
+                  "Reject content that parsers read differently: all, none, or rule codes from lint")
       ->type_name("CODE,...")
       ->delimiter(',');
   add_rule_options(command, options.rules);
   command
       .add_option("--exempt", options.exempt,
-                  "Application whose writes by Consul, Nacos and Apollo need no steps, or none; may be repeated, and "
-                  "replaces the list")
+                  "Application whose writes through the Consul, Nacos and Apollo APIs skip the steps, or none; may be "
+                  "repeated, and replaces the list")
       ->type_name("APP")
       ->allow_extra_args(false);
 }
@@ -164,11 +163,11 @@ void add_look(CLI::App& command, EnvOptions& options) {
 
 void add_env(CLI::App& root, Session& session) {
   auto options = std::make_shared<EnvOptions>();
-  CLI::App* group = add_command(root, "env", "Administer environments")->require_subcommand(1);
+  CLI::App* group = add_command(root, "env", "Manage environments and their rules")->require_subcommand(1);
   group->footer(examples({"config-center env list", "config-center env add qa --description \"quality assurance\""}));
   const auto named = [&](const std::string& name, const std::string& meaning) {
     CLI::App* command = add_command(*group, name, meaning);
-    command->add_option("name", options->change.name, "Name of the environment")->required()->type_name("ENV");
+    command->add_option("name", options->change.name, "Environment name")->required()->type_name("ENV");
     return command;
   };
 
@@ -190,7 +189,7 @@ void add_env(CLI::App& root, Session& session) {
                             "config-center env add load-test --from staging --dry-run"}));
   on_run(*command, session, [&session, options] { return add_environment(session, *options); });
 
-  command = named("set", "Change the settings of an environment");
+  command = named("set", "Change an environment's settings");
   add_look(*command, *options);
   command->add_flag("--no-production", options->no_production, "Do not mark as production")->excludes("--production");
   add_no_freezes(*command, options->rules);
@@ -203,7 +202,7 @@ void add_env(CLI::App& root, Session& session) {
                             "config-center env set prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
   on_run(*command, session, [&session, options] { return set_environment(session, *options); });
 
-  command = named("delete", "Delete an environment without configs");
+  command = named("delete", "Delete an environment that has no configs");
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center env delete qa --yes"}));

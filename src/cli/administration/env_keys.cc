@@ -29,7 +29,7 @@ Result<> print_environment_keys(Session& session, const client::Received<contrac
         table.add({names.marked(each.application), pattern});
     }
     return (table.rows() == 0 ? "" : table_text(table)) +
-           translated("addresses, credentials and secrets are recognised without patterns\n");
+           translated("addresses, credentials and secrets are recognized without patterns\n");
   });
 }
 
@@ -74,7 +74,7 @@ Result<> remove_patterns(Session& session, const EnvKeysOptions& options) {
   TRY(std::vector<std::string> patterns, current_patterns(session, options));
   for (const std::string& each : options.patterns) {
     if (std::erase(patterns, each) == 0) {
-      return fail(Code::not_found, translated("there is no pattern {}. To list all patterns: config-center env keys "
+      return fail(Code::not_found, translated("pattern {} not found. To list all patterns: config-center env keys "
                                               "list. To exclude a matching key, add '!KEY'",
                                               each));
     }
@@ -102,11 +102,11 @@ void add_env_keys(CLI::App& env, Session& session) {
     return command;
   };
 
-  CLI::App* command = add_command(*group, "list", "List the patterns for all applications and for single ones");
+  CLI::App* command = add_command(*group, "list", "List global and per-application patterns");
   command->footer(examples({"config-center env keys list"}));
   on_run(*command, session, [&session] { return list_environment_keys(session); });
 
-  command = changing("add", "Add patterns; the last matching pattern decides, and ! excludes keys", true);
+  command = changing("add", "Add patterns; the last matching pattern wins, and ! excludes keys", true);
   command->footer(examples({"config-center env keys add '*.region' spring.datasource.hikari.maximum-pool-size",
                             "config-center env keys add '!docs.url' --app shop"}));
   on_run(*command, session, [&session, options] { return add_patterns(session, *options); });

@@ -9,7 +9,7 @@ namespace cc::cli {
 void add_grant_options(CLI::App& command, std::string& role, Scope& scope, std::vector<std::string>* environments) {
   command
       .add_option("role", role,
-                  "admin, developer, publisher, operator, auditor or viewer; in addition: emergency, secrets or keys")
+                  "admin, developer, publisher, operator, auditor or viewer; add-on roles: emergency, secrets or keys")
       ->required()
       ->check(
           one_of({"admin", "developer", "publisher", "operator", "auditor", "viewer", "emergency", "secrets", "keys"}))
@@ -22,7 +22,7 @@ void add_grant_options(CLI::App& command, std::string& role, Scope& scope, std::
         ->allow_extra_args(false);
   }
   command.add_option("--application", scope.application, "Only in this application")->type_name("APP");
-  command.add_option("--team", scope.team, "Only in applications of this team")->type_name("TEAM");
+  command.add_option("--team", scope.team, "Only in this team's applications")->type_name("TEAM");
 }
 
 }  // namespace cc::cli

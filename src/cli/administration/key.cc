@@ -48,8 +48,9 @@ std::string later_use_text(const contract::ShownKey& shown) {
   nodes.reserve(shown.missing_nodes.size());
   for (const NodeId& node : shown.missing_nodes)
     nodes.push_back(node.text());
-  return nodes.empty() ? std::string()
-                       : translated("these nodes did not answer, and may know a later use: {}", list_text(nodes));
+  return nodes.empty()
+             ? std::string()
+             : translated("these nodes did not respond and may have seen more recent use: {}", list_text(nodes));
 }
 
 std::string access_key_list(const std::vector<std::string>& items) {
@@ -120,9 +121,9 @@ Result<> create_key(Session& session, const KeyOptions& options) {
   const bool for_all = request.applications.empty();
   if (for_all && options.role.empty())
     return wrong_usage(translated(
-        "give the applications that the access key can read, or for all of them: --environment ENV --role viewer"));
+        "specify the applications that the access key can read, or for all of them: --environment ENV --role viewer"));
   if (for_all && request.environment.empty())
-    return wrong_usage(translated("give the scope of the role: --environment ENV, an application, or both"));
+    return wrong_usage(translated("specify the scope of the role: --environment ENV, an application, or both"));
   if (options.no_secrets) request.secrets = false;
   if (!options.role.empty()) {
     TRY(request.role, parse_role(options.role));
@@ -149,21 +150,21 @@ Result<> create_key(Session& session, const KeyOptions& options) {
   if (request.environment.empty())
     session.add_notice(translated("this access key works in all environments; --environment ENV limits it to one"));
   if (created.key.delegated) {
-    session.add_notice(translated(
-        "this access key works only while you have its permissions and the role keys; those that administrators "
-        "create for applications do not depend on a user"));
+    session.add_notice(
+        translated("this access key works only while you have its permissions and the keys role; those that "
+                   "administrators create for applications do not depend on a user"));
   }
   if (created.key.role == Role::viewer && !created.key.secrets && !options.no_secrets)
-    session.add_notice(translated(
-        "this access key cannot read secret configs and encrypted values, because you cannot (role secrets)"));
+    session.add_notice(
+        translated("this access key cannot read secret configs or encrypted values, because you cannot (that requires "
+                   "the secrets role)"));
   return session.print(created.json, [&] {
     const bool for_pipeline = created.key.role != Role::viewer;
     const std::string& id = created.key.id;
     const std::string done = for_all ? translated("created the access key {} for all applications\n", id)
                                      : translated("created the access key {} for {}\n", id, applications);
     if (created.workload)
-      return done +
-             translated("It has no secret. It accepts the tokens of: {}\n", workload_rule_text(*created.workload));
+      return done + translated("It has no secret. It accepts tokens from: {}\n", workload_rule_text(*created.workload));
     return done + fmt::format("\n  {}\n\n", created.text) +
            (for_pipeline ? translated("It is shown only once; set it in the pipeline as CONFIG_CENTER_TOKEN, or send "
                                       "it as a bearer token.\n")
@@ -181,7 +182,7 @@ Result<client::Received<contract::ShownKey>> check_revoking(Session& session, co
 
 std::string revoking_text(const std::string& id, const contract::ShownKey& shown) {
   if (shown.in_use)
-    return translated("revoke the access key {}, which is IN USE (last at {})", id, last_use_text(shown));
+    return translated("revoke the access key {}, which is IN USE (last used {})", id, last_use_text(shown));
   const std::string what = translated("revoke the access key {}", id);
   return shown.missing_nodes.empty() ? what : fmt::format("{} ({})", what, later_use_text(shown));
 }
@@ -207,7 +208,7 @@ Result<> revoke(Session& session, const KeyOptions& options) {
 
 void add_key(CLI::App& root, Session& session) {
   auto options = std::make_shared<KeyOptions>();
-  CLI::App* group = add_command(root, "key", "Manage access keys, with which applications read and watch configs")
+  CLI::App* group = add_command(root, "key", "Manage the access keys that applications use to read and watch configs")
                         ->require_subcommand(1);
   group->footer(examples(
       {"config-center key add shop --environment prod", "config-center key list", "config-center key delete ck_..."}));
@@ -222,17 +223,15 @@ void add_key(CLI::App& root, Session& session) {
       add_command(*group, "add", "Create an access key for applications or an environment; it is shown only once");
   command
       ->add_option("application", options->request.applications,
-                   "Applications of the access key; with --role, default: all")
+                   "Applications that the key can access; default with --role: all")
       ->type_name("APP");
-  command
-      ->add_option("--role", options->role,
-                   "Role of the access key, for pipelines. Default: it can only read and watch")
+  command->add_option("--role", options->role, "Role of the access key, for pipelines. Default: read and watch only")
       ->type_name("ROLE")
       ->check(one_of({"viewer", "developer", "publisher", "operator"}));
   command->add_option("--environment", options->request.environment, "Only in this environment")->type_name("ENV");
-  command->add_flag("--no-secrets", options->no_secrets,
-                    "The access key cannot read secret configs and encrypted values");
-  command->add_option("--name", options->request.name, "Name of the access key, for history, audit log and lists")
+  command->add_flag("--no-secrets", options->no_secrets, "Deny access to secret configs and encrypted values");
+  command
+      ->add_option("--name", options->request.name, "Name of the access key, shown in the history, audit log and lists")
       ->type_name("NAME");
   command->add_option("--description", options->request.description, "Description of the access key")
       ->type_name("TEXT");
@@ -243,16 +242,16 @@ void add_key(CLI::App& root, Session& session) {
   CLI::Option* const issuer =
       command
           ->add_option("--issuer", options->issuer,
-                       "The access key has no secret, and accepts tokens of pods or CI jobs from this "
-                       "issuer of the setting workloads.issuers")
+                       "Instead of a secret, accept pod or CI job tokens from this issuer in workloads.issuers")
           ->type_name("NAME");
-  issuer->needs(command
-                    ->add_option("--claim", options->claims,
-                                 "A claim that these tokens must have; may be repeated, also with other values for one "
-                                 "name. VALUE may contain one *")
-                    ->allow_extra_args(false)
-                    ->needs(issuer)
-                    ->type_name("NAME=VALUE"));
+  issuer->needs(
+      command
+          ->add_option(
+              "--claim", options->claims,
+              "A claim that these tokens must have; may be repeated, even with the same name. VALUE may contain one *")
+          ->allow_extra_args(false)
+          ->needs(issuer)
+          ->type_name("NAME=VALUE"));
   add_dry_run(*command, session);
   command->footer(
       examples({"config-center key add shop --environment prod --expires 90d",

@@ -47,18 +47,18 @@ Result<> check_ldap_login(Session& session, const std::string& name) {
   TRYV(session.print(check.json, [&] { return ldap_check_text(session, check); }));
   if (!check.can_log_in) return fail(Code::unauthenticated, translated("{} cannot log in with LDAP", name));
   if (std::ranges::any_of(check.steps, [](const contract::LdapStep& step) { return step.error.has_value(); }))
-    return fail(Code::unavailable, translated("{} can log in, but not all servers of the directory work", name));
+    return fail(Code::unavailable, translated("{} can log in, but some directory servers are failing", name));
   return {};
 }
 
 }  // namespace
 
 void add_ldap(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "ldap", "Check the login with LDAP")->require_subcommand(1);
+  CLI::App* group = add_command(root, "ldap", "Troubleshoot LDAP login")->require_subcommand(1);
   group->footer(examples({"config-center ldap check lilei"}));
   auto name = std::make_shared<std::string>();
-  CLI::App* command = add_command(*group, "check", "Show each step of a person's login; needs no password");
-  command->add_option("name", *name, "Name with which the person logs in")->required()->type_name("NAME");
+  CLI::App* command = add_command(*group, "check", "Trace a user's LDAP login step by step; no password required");
+  command->add_option("name", *name, "The user's login name")->required()->type_name("NAME");
   command->footer(examples({"config-center ldap check lilei", "config-center ldap check lilei -o json"}));
   on_run(*command, session, [&session, name] { return check_ldap_login(session, *name); });
 }

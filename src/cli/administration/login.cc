@@ -30,11 +30,11 @@ TlsFiles with_absolute_paths(TlsFiles files) {
 Result<http::ClientRequest> login_with_password(const std::string& url, LoginOptions options) {
   if (options.username.empty()) {
     auto answer = ask(translated("Username for {}: ", url), false);
-    if (!answer || answer->empty()) return wrong_usage(translated("give your user name with --username"));
+    if (!answer || answer->empty()) return wrong_usage(translated("specify your username with --username"));
     options.username = *std::move(answer);
   }
   TRY(const std::string password,
-      password_of(options.password, translated("Password of {} for {}: ", options.username, url), false));
+      password_of(options.password, translated("Password for {} at {}: ", options.username, url), false));
   return client::request_of(contract::kLogIn, {options.username, password});
 }
 
@@ -45,7 +45,8 @@ Result<http::ClientRequest> request_of_login(Session& session, const std::string
   TRY(const http::ClientResponse answer, session.send_as("", client::request_of(contract::kGetSession, {})));
   TRY(const auto offered, client::response_of(contract::kGetSession, answer));
   if (offered.sso) return sign_on_in_browser(session, *offered.sso, options.device_code);
-  if (options.device_code) return wrong_usage(translated("{} has no single sign-on; log in with --username", url));
+  if (options.device_code)
+    return wrong_usage(translated("{} does not have single sign-on enabled; log in with --username", url));
   return login_with_password(url, options);
 }
 
@@ -61,7 +62,7 @@ Result<> login(Session& session, const LoginOptions& options) {
   const auto issued = client::response_of(contract::kLogIn, answer);
   if (!issued || issued->token.empty() || issued->expires == Wall{}) {
     return fail(Code::corruption,
-                translated("the response of {} contains no token; is it a config-center server?", url));
+                translated("the response from {} contains no token; is it a config-center server?", url));
   }
   const std::string expires = format_time(issued->expires);
   TRY(const std::string answered, session.server());
@@ -84,13 +85,13 @@ void add_login(CLI::App& root, Session& session) {
   CLI::App* command = add_command(root, "login", "Log in to a server, which becomes the default server");
   command
       ->add_option("-u,--username", options->username,
-                   "Log in with the password of this user; default: single sign-on in a browser if the server has it, "
-                   "else asks for the name")
+                   "Log in as this user with a password; default: single sign-on in a browser if available, otherwise "
+                   "prompt for a username")
       ->type_name("NAME");
   add_password_options(*command, options->password);
   command
       ->add_flag("--device-code", options->device_code,
-                 "Single sign-on with a browser on another device, which shows a code to paste here")
+                 "Use single sign-on from a browser on another device, then paste its code here")
       ->excludes("--username")
       ->excludes("--password-stdin")
       ->excludes("--password-file");

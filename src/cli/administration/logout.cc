@@ -37,7 +37,7 @@ Result<> logout(Session& session) {
 }  // namespace
 
 void add_logout(CLI::App& user, Session& session) {
-  CLI::App* command = add_command(user, "logout", "Revoke the token of this login, and delete it here");
+  CLI::App* command = add_command(user, "logout", "Log out: revoke the token and delete the local copy");
   command->footer(examples({"config-center user logout", "config-center --server https://config.example user logout"}));
   on_run(*command, session, [&session] { return logout(session); });
 }

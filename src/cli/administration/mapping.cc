@@ -48,7 +48,7 @@ std::string losses_text(const contract::MappingPreview& preview) {
                                                      each.instead, each.key, names);
   }
   if (preview.may_have_more_instances)
-    text += translated("There may be more instances: a node has not answered, or has just started.\n");
+    text += translated("There may be more instances: a node did not respond or has just started.\n");
   return text;
 }
 
@@ -97,7 +97,7 @@ Result<> delete_mapping(Session& session, const MappingOptions& options) {
 void add_mapping(CLI::App& app, Session& session) {
   auto options = std::make_shared<MappingOptions>();
   CLI::App* group =
-      add_command(app, "mapping", "Map the names that clients of Nacos, Spring and Consul send")->require_subcommand(1);
+      add_command(app, "mapping", "Map the names that Nacos, Spring and Consul clients send")->require_subcommand(1);
   group->footer(
       examples({"config-center app mapping list", "config-center app mapping set nacos-group DEFAULT_GROUP shop"}));
   const auto changing = [&](const std::string& name, const std::string& meaning) {
@@ -120,10 +120,10 @@ void add_mapping(CLI::App& app, Session& session) {
   command->footer(examples({"config-center app mapping list"}));
   on_run(*command, session, [&session] { return list_mappings(session); });
 
-  command = changing("set", "Add or change a mapping; clients follow it at once");
+  command = changing("set", "Add or change a mapping; takes effect immediately");
   command
       ->add_option("target", options->target,
-                   "The environment, application, config name or cluster here; local for a data center")
+                   "The environment, application, config name or cluster to map it to; local for a data center")
       ->required()
       ->type_name("TARGET");
   command->footer(examples({"config-center app mapping set nacos-namespace public prod",

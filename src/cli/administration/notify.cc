@@ -71,8 +71,8 @@ std::string events_text(const contract::ShownSubscription& subscription) {
 // "yes", or the time since which the receiver has not accepted notifications.
 std::string accepts_text(const contract::ShownSubscription& subscription) {
   if (subscription.paused) return translated_word("dependent", "paused");
-  return subscription.failing ? translated("fails since {}", time_text(subscription.failing->since))
-                              : translated("accepts");
+  return subscription.failing ? translated("failing since {}", time_text(subscription.failing->since))
+                              : translated("healthy");
 }
 
 Result<> list_subscriptions(Session& session, const NotifyOptions& options) {
@@ -97,7 +97,7 @@ std::string changed_text(const contract::ChangedSubscription& item, bool is_new)
                            : translated("changed the subscription {}: {}, {}\n", name, place, events);
   if (!item.secret.empty() && item.form == to_string(MessageForm::webhook))
     out +=
-        translated("\n  {}\n\nThis secret signs the messages. It is shown only once: configure it at the receiver.\n",
+        translated("\n  {}\n\nThis secret signs the messages. It is shown only once: configure it on the receiver.\n",
                    item.secret);
   return out + translated("To send a test message: config-center notify test {}\n", name);
 }
@@ -105,8 +105,8 @@ std::string changed_text(const contract::ChangedSubscription& item, bool is_new)
 Result<> add_subscription(Session& session, const NotifyOptions& options) {
   TRY(const auto change, subscription_change(options));
   if (!change.address)
-    return wrong_usage(
-        translated("give the address of the receiver with --address, or with --address-file if it contains a token"));
+    return wrong_usage(translated(
+        "specify the address of the receiver with --address, or with --address-file if it contains a token"));
   TRY(const auto there, session.find(contract::kReadSubscription, {options.name}));
   if (there) {
     return fail(Code::already_exists,
@@ -160,7 +160,7 @@ Result<> list_deliveries(Session& session, const NotifyOptions& options) {
   }
   TRY(const auto items, session.list(contract::kListDeliveries, filter, options.page));
   return session.print(items.json, [&] {
-    Table table(columns({"ID", "TIME", "EVENT", "TARGET", "CHANGES", "STATE", "ATTEMPTS", "STATUS", "MS", "ANSWER"}));
+    Table table(columns({"ID", "TIME", "EVENT", "TARGET", "CHANGES", "STATE", "ATTEMPTS", "STATUS", "MS", "RESPONSE"}));
     for (const Delivery& each : items)
       table.add(cells(each.first, each.time, each.action, each.target, each.changes,
                       translated_word("delivery", std::string(to_string(each.state))), each.attempts, each.status,
@@ -174,8 +174,8 @@ Result<> retry_deliveries(Session& session, const NotifyOptions& options) {
   const std::string chosen = list_text(options.deliveries);
   if (session.dry_run) {
     TRYV(session.call(contract::kReadSubscription, {options.name}));
-    return session.print_dry_run(all ? translated("send again all failed messages")
-                                     : translated("send again the messages {}", chosen));
+    return session.print_dry_run(all ? translated("resend all failed messages")
+                                     : translated("resend messages {}", chosen));
   }
   TRY(const auto outcome, session.call(contract::kRetryDeliveries, {{options.name}, options.deliveries}));
   return session.print(outcome.json, [&] {
@@ -199,15 +199,13 @@ void add_details(CLI::App& command, NotifyOptions& options) {
   command.add_option("--address", options.address, "URL of the receiver; for email: addresses, separated by commas")
       ->type_name("ADDRESS");
   command
-      .add_option(
-          "--address-file", options.address_file,
-          "File with the address, or - for standard input, because other users of this machine can see arguments")
+      .add_option("--address-file", options.address_file,
+                  "Read the address from a file, or - for standard input, to keep it out of the process list")
       ->type_name("FILE")
       ->excludes("--address");
   command
-      .add_option(
-          "--secret-file", options.secret_file,
-          "File with the secret for signatures; for dingtalk and feishu: see the security settings of the robot")
+      .add_option("--secret-file", options.secret_file,
+                  "File with the signing secret; for dingtalk and feishu, see the bot's security settings")
       ->type_name("FILE");
   command.add_option("--language", options.language, "Language of the messages: en or zh")
       ->type_name("LANGUAGE")
@@ -222,13 +220,13 @@ void add_notify(CLI::App& root, Session& session) {
   CLI::App* group =
       add_command(
           root, "notify",
-          "Send notifications of changes: Slack, Teams, DingTalk, WeCom, Feishu, e-mail, webhooks, Spring applications")
+          "Send change notifications: Slack, Teams, DingTalk, WeCom, Feishu, email, webhooks, Spring applications")
           ->require_subcommand(1);
   group->footer(examples({"config-center notify add shop-team --application shop --form slack --address-file slack-url",
                           "config-center notify test shop-team", "config-center notify deliveries shop-team"}));
   const auto named = [&](const std::string& name, const std::string& meaning) {
     CLI::App* command = add_command(*group, name, meaning);
-    command->add_option("name", options->name, "Name of the subscription")->required()->type_name("NAME");
+    command->add_option("name", options->name, "Subscription name")->required()->type_name("NAME");
     return command;
   };
 
@@ -265,7 +263,7 @@ void add_notify(CLI::App& root, Session& session) {
   command = named("set", "Change a subscription; omitted options stay unchanged");
   command->add_option("--environment", options->environment, "Only changes in this environment; \"\": all environments")
       ->type_name("ENV");
-  command->add_option("--application", options->application, "Only changes of this application; \"\": all applications")
+  command->add_option("--application", options->application, "Only changes to this application; \"\": all applications")
       ->type_name("APP");
   add_details(*command, *options);
   command->add_flag("--values", options->values, "Include the values of changed keys in messages")
@@ -275,7 +273,7 @@ void add_notify(CLI::App& root, Session& session) {
   command->footer(examples({"config-center notify set shop-team --event publish,delete,draft"}));
   on_run(*command, session, [&session, options] { return set_subscription(session, *options); });
 
-  command = named("test", "Send a test message, and show the response of the receiver");
+  command = named("test", "Send a test message, and show the receiver's response");
   command->footer(examples({"config-center notify test shop-team"}));
   on_run(*command, session,
          std::function<Result<int>()>([&session, options] { return test_subscription(session, *options); }));
@@ -286,7 +284,7 @@ void add_notify(CLI::App& root, Session& session) {
   command->footer(examples({"config-center notify delete shop-team --yes"}));
   on_run(*command, session, [&session, options] { return remove_subscription(session, *options); });
 
-  command = named("deliveries", "List the latest messages of a subscription and their results");
+  command = named("deliveries", "List a subscription's recent messages and their results");
   command
       ->add_option("--state", options->state, "Only messages in this state: delivered, failed, waiting (for a retry)")
       ->type_name("STATE")
@@ -295,7 +293,7 @@ void add_notify(CLI::App& root, Session& session) {
   command->footer(examples({"config-center notify deliveries shop-team --state failed"}));
   on_run(*command, session, [&session, options] { return list_deliveries(session, *options); });
 
-  command = named("retry", "Send failed messages again, or the given ones");
+  command = named("retry", "Resend all failed messages, or specific ones");
   command->add_option("deliveries", options->deliveries, "IDs of the messages, from config-center notify deliveries")
       ->type_name("ID");
   add_dry_run(*command, session);

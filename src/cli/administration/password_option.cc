@@ -36,13 +36,12 @@ Result<std::string> password_of(const PasswordOption& option, std::string_view q
   }
   auto first = ask(question, true);
   if (!first) {
-    return wrong_usage(
-        translated("no terminal to ask for the password; give it with --password-stdin or --password-file"));
+    return wrong_usage(translated("no terminal to ask for the password; use --password-stdin or --password-file"));
   }
   if (is_new) {
-    TRY(const std::string second, ask(translated("Repeat the password: "), true));
+    TRY(const std::string second, ask(translated("Confirm password: "), true));
     if (second != *first)
-      return fail(Code::invalid_argument, translated("the two passwords differ; nothing was changed"));
+      return fail(Code::invalid_argument, translated("the passwords do not match; nothing was changed"));
   }
   return first;
 }

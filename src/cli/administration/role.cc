@@ -11,7 +11,7 @@ namespace {
 Result<> list_roles(Session& session) {
   TRY(const auto roles, session.call(contract::kListRoles));
   return session.print(roles.json.at("items"), [&] {
-    Table table(columns({"ROLE", "DESCRIPTION", "MAY"}));
+    Table table(columns({"ROLE", "DESCRIPTION", "PERMISSIONS"}));
     for (const contract::RoleSummary& each : roles.items)
       table.add({each.name, translated_word("role", each.description), list_text(each.permissions)});
     return table.to_text();

@@ -35,8 +35,8 @@ void add_rule_options(CLI::App& command, ChangeRuleOptions& options) {
       ->check(between(0, 10));
   command
       .add_option("--freeze", options.freezes,
-                  "Allow no changes at this time: 'FROM/UNTIL REASON', or weekly: 'Fri 16:00-Mon 08:00 ZONE REASON'; "
-                  "may be repeated, and is added to existing freeze times")
+                  "Block changes during this period: 'FROM/UNTIL REASON', or weekly: 'Fri 16:00-Mon 08:00 ZONE "
+                  "REASON'; may be repeated, and adds to the existing freeze times")
       ->type_name("TIMES")
       ->allow_extra_args(false);
   command
@@ -52,7 +52,7 @@ void add_rule_options(CLI::App& command, ChangeRuleOptions& options) {
 
 void add_no_freezes(CLI::App& command, ChangeRuleOptions& options) {
   command.add_flag("--no-freezes", options.no_freezes,
-                   "Remove existing freeze times, and use only those of this command");
+                   "Remove existing freeze times, keeping only those in this command");
 }
 
 Result<EnvironmentChange> with_rules(EnvironmentChange change, const ChangeRuleOptions& options) {

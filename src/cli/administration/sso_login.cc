@@ -62,7 +62,7 @@ void start_browser(const std::string& link) {
 std::string failure_of_sign_on(std::string_view word) {
   if (word == "second_factor")
     return translated("the server requires a second factor; log out at the provider, and log in again with one");
-  return translated("single sign-on has failed; an administrator can find the reason in the audit log");
+  return translated("single sign-on failed; an administrator can find the reason in the audit log");
 }
 
 Task<http::Response> answer_browser(const http::Request& request, std::optional<Result<std::string>>& received) {
@@ -101,7 +101,7 @@ Result<std::string> code_from_browser(const std::string& link) {
   while (stopping.size() != 0)
     io.run_one();
   if (received) return *std::move(received);
-  return fail(Code::timeout, translated("the browser has not finished the login; try again, or use --device-code"));
+  return fail(Code::timeout, translated("the login was not completed in the browser; try again, or use --device-code"));
 }
 
 Result<std::string> code_from_user(const std::string& link) {
@@ -110,7 +110,7 @@ Result<std::string> code_from_user(const std::string& link) {
       translated("Open this link in a browser on any device, and log in:\n  {}\nPaste the code that it shows: ", link));
   std::array<char, 4096> line{};
   if (std::fgets(line.data(), static_cast<int>(line.size()), stdin) == nullptr)
-    return wrong_usage(translated("no code was entered; to log in with a password, give --username"));
+    return wrong_usage(translated("no code was entered; to log in with a password, specify --username"));
   return std::string(trim(line.data()));
 }
 
@@ -135,8 +135,7 @@ Result<http::ClientRequest> sign_on_in_browser(Session& session, const contract:
   TRY(const std::string code,
       device_code || browser_program().empty() ? code_from_user(link) : code_from_browser(link));
   const auto claimed = identity::parse_login_code(code);
-  if (!claimed)
-    return fail(Code::invalid_argument, translated("this is not the code; log in again, and copy all of it"));
+  if (!claimed) return fail(Code::invalid_argument, translated("invalid code; log in again and copy the entire code"));
   TRYV(require_same_server(server, claimed->server));
   return http::ClientRequest{
       .method = "POST",

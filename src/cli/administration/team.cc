@@ -65,11 +65,10 @@ Result<> create_team(Session& session, const TeamOptions& options) {
   const std::string& name = options.name;
   TRY(const auto there, session.find(contract::kReadTeam, {name}));
   if (there) return fail(Code::already_exists, translated("the team \"{}\" already exists", name));
-  return session.change(contract::kPutTeam, {.team = {name}, .description = options.description},
-                        translated("add the team \"{}\"", name),
-                        translated("added the team {0}\nto let a user run it: config-center team member add {0} USER "
-                                   "--admin\n",
-                                   name));
+  return session.change(
+      contract::kPutTeam, {.team = {name}, .description = options.description}, translated("add the team \"{}\"", name),
+      translated("added the team {0}\nto add a team administrator: config-center team member add {0} USER --admin\n",
+                 name));
 }
 
 Result<> set_team(Session& session, const TeamOptions& options) {
@@ -115,7 +114,7 @@ Result<> change_team_members(Session& session, const TeamOptions& options, bool 
     requests.push_back({.team = {options.name}, .group = group, .admin = options.admin});
     names.push_back(translated("group {}", group));
   }
-  if (requests.empty()) return wrong_usage(translated("give a user, or a group with --group"));
+  if (requests.empty()) return wrong_usage(translated("specify a user, or a group with --group"));
   const std::string what = removes ? translated("remove {} from the team {}", list_text(names), options.name)
                                    : translated("add {} to the team {}", list_text(names), options.name);
   if (removes) TRYV(session.confirm(what));
@@ -150,7 +149,7 @@ Result<> change_team_grants(Session& session, const TeamOptions& options, bool t
 Result<> set_team_rules(Session& session, const TeamOptions& options) {
   TRY(const EnvironmentChange rules, with_rules({.name = options.environment}, options.rules));
   if (contract::to_json(rules).as_object().empty())
-    return wrong_usage(translated("no changes: give --approvals, --freeze, --no-freezes or --steps"));
+    return wrong_usage(translated("no changes: specify --approvals, --freeze, --no-freezes or --steps"));
   TRY(const auto team, session.call(contract::kReadTeam, {options.name}));
   const auto before = std::ranges::find(team.rules, options.environment, &TeamRules::environment);
   if (before != team.rules.end()) {
@@ -172,25 +171,26 @@ Result<> set_team_rules(Session& session, const TeamOptions& options) {
 CLI::App* add_command_for_team(CLI::App& parent, const std::string& name, const std::string& meaning,
                                TeamOptions& options) {
   CLI::App* command = add_command(parent, name, meaning);
-  command->add_option("name", options.name, "Name of the team")->required()->type_name("TEAM");
+  command->add_option("name", options.name, "Team name")->required()->type_name("TEAM");
   return command;
 }
 
 void add_team_member_commands(CLI::App& team, Session& session, const std::shared_ptr<TeamOptions>& options) {
-  CLI::App* group = add_command(team, "member", "Manage the users and groups of a team")->require_subcommand(1);
+  CLI::App* group = add_command(team, "member", "Manage a team's users and groups")->require_subcommand(1);
   group->footer(examples({"config-center team member add sales lilei hanmeimei"}));
   const auto of_members = [&](const std::string& name, const std::string& meaning) {
     CLI::App* added = add_command_for_team(*group, name, meaning, *options);
-    added->add_option("user", options->users, "Names of users")->type_name("USER");
-    added->add_option("--group", options->groups, "Group of the directory or the provider; may be repeated")
+    added->add_option("user", options->users, "Usernames")->type_name("USER");
+    added->add_option("--group", options->groups, "LDAP or single sign-on group; may be repeated")
         ->type_name("NAME")
         ->allow_extra_args(false);
     add_dry_run(*added, session);
     return added;
   };
 
-  CLI::App* command = of_members("add", "Add users or groups, or change whether they run the team");
-  command->add_flag("--admin", options->admin, "They run the team, and have the role admin for its applications");
+  CLI::App* command = of_members("add", "Add users or groups, or change whether they are team administrators");
+  command->add_flag("--admin", options->admin,
+                    "Make them team administrators, with the admin role for the team's applications");
   command->footer(examples({"config-center team member add sales lilei --admin",
                             "config-center team member add sales --group sales-developers"}));
   on_run(*command, session, [&session, options] { return change_team_members(session, *options, /*removes=*/false); });
@@ -203,7 +203,7 @@ void add_team_member_commands(CLI::App& team, Session& session, const std::share
 
 void add_team_grant_options(CLI::App& command, Session& session, TeamOptions& options) {
   add_grant_options(command, options.role, options.scope, &options.environments);
-  command.add_flag("--all-applications", options.all_applications, "Not only for the applications of the team")
+  command.add_flag("--all-applications", options.all_applications, "For all applications, not just the team's")
       ->excludes("--application")
       ->excludes("--team");
   add_dry_run(command, session);
@@ -235,13 +235,13 @@ void add_team(CLI::App& root, Session& session) {
   command->footer(examples({"config-center team add sales --description \"orders and carts\""}));
   on_run(*command, session, [&session, options] { return create_team(session, *options); });
 
-  command = named("set", "Change the description of a team");
+  command = named("set", "Change a team's description");
   command->add_option("--description", options->description, "Description of the team")->required()->type_name("TEXT");
   add_dry_run(*command, session);
   command->footer(examples({"config-center team set sales --description \"the web shop\""}));
   on_run(*command, session, [&session, options] { return set_team(session, *options); });
 
-  command = named("delete", "Delete a team without applications");
+  command = named("delete", "Delete a team that has no applications");
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center team delete sales --yes"}));
@@ -249,21 +249,21 @@ void add_team(CLI::App& root, Session& session) {
 
   add_team_member_commands(*group, session, options);
 
-  command = named("grant", "Grant a role to all members; by default for the applications of the team");
+  command = named("grant", "Grant a role to all members; by default for the team's applications");
   add_team_grant_options(*command, session, *options);
   command->footer(examples({"config-center team grant sales developer",
                             "config-center team grant sales publisher --environment dev --environment staging",
                             "config-center team grant platform admin --all-applications"}));
   on_run(*command, session, [&session, options] { return change_team_grants(session, *options, /*takes=*/false); });
 
-  command = named("revoke", "Revoke a role; give the same scope as in the grant");
+  command = named("revoke", "Revoke a role; specify the same scope as in the grant");
   add_team_grant_options(*command, session, *options);
   add_yes(*command, session);
   command->footer(examples({"config-center team revoke sales publisher --environment staging --yes"}));
   on_run(*command, session, [&session, options] { return change_team_grants(session, *options, /*takes=*/true); });
 
-  command = named("rules", "Require more for the applications of a team than an environment does");
-  command->add_option("environment", options->environment, "Name of the environment")->required()->type_name("ENV");
+  command = named("rules", "Set stricter rules for a team's applications than the environment has");
+  command->add_option("environment", options->environment, "Environment name")->required()->type_name("ENV");
   add_rule_options(*command, options->rules);
   add_no_freezes(*command, options->rules);
   add_yes(*command, session);

@@ -114,7 +114,7 @@ Result<> set_password(Session& session, UserOptions options) {
   contract::PasswordChange change{.user = {options.name}};
   if (own) {
     TRY(change.current_password,
-        password_of({.file = options.current.file}, translated("Current password of {}: ", me), false));
+        password_of({.file = options.current.file}, translated("Current password for {}: ", me), false));
   }
   TRY(change.password, password_of(options.password, translated("New password for {}: ", options.name), true));
   TRYV(session.call(contract::kSetPassword, change));
@@ -122,7 +122,7 @@ Result<> set_password(Session& session, UserOptions options) {
     return own ? translated(
                      "changed the password of {}; all your logins were revoked; to log in again: config-center login\n",
                      options.name)
-               : translated("changed the password of {}; all logins of this user were revoked\n", options.name);
+               : translated("changed the password of {}; all their logins were revoked\n", options.name);
   });
 }
 
@@ -138,7 +138,7 @@ Result<> reset_user_password(Session& session, const UserOptions& options, const
   boost::json::object output{{"name", options.name}, {"changed", true}};
   if (!given) output["password"] = password;
   return session.print(output, [&] {
-    return translated("reset the password of {}; all logins of this user were revoked, and the user is not locked\n",
+    return translated("reset the password of {}; all their logins were revoked, and the user is unlocked\n",
                       options.name) +
            (given ? "" : translated("password (shown once): {}\n", password)) +
            translated("to log in: config-center login --username {}\n", options.name);
@@ -183,7 +183,7 @@ void add_user(CLI::App& root, Session& session) {
                           "config-center user grant lilei secrets --environment prod --application shop"}));
   const auto named = [&](const std::string& name, const std::string& meaning) {
     CLI::App* command = add_command(*group, name, meaning);
-    command->add_option("name", options->name, "Name of the user")->required()->type_name("USER");
+    command->add_option("name", options->name, "Username")->required()->type_name("USER");
     return command;
   };
 
@@ -206,7 +206,7 @@ void add_user(CLI::App& root, Session& session) {
                 "config-center user add ci --password-file ci-password"}));
   on_run(*command, session, [&session, options] { return create_user(session, *options); });
 
-  command = named("set", "Change the display name of a user");
+  command = named("set", "Change a user's display name");
   command->add_option("--display-name", options->display_name, "Display name")->required()->type_name("TEXT");
   add_dry_run(*command, session);
   command->footer(examples({"config-center user set lilei --display-name \"Li Lei\""}));
@@ -216,7 +216,7 @@ void add_user(CLI::App& root, Session& session) {
                        translated("changed the user {}\n", options->name));
   });
 
-  command = named("disable", "Disable a user: its logins and tokens are rejected");
+  command = named("disable", "Disable a user, blocking their logins and tokens");
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center user disable lilei --yes"}));
@@ -235,13 +235,13 @@ void add_user(CLI::App& root, Session& session) {
                        translated("enabled the user {}\n", options->name));
   });
 
-  command = named("unlock", "Reset the failed logins of a user");
+  command = named("unlock", "Unlock a user after failed logins");
   add_dry_run(*command, session);
   command->footer(examples({"config-center user unlock lilei"}));
   on_run(*command, session, [&session, options] { return unlock_user(session, *options); });
 
-  command = add_command(*group, "password", "Change your password, or as an administrator another user's");
-  command->add_option("name", options->name, "Name of the user; default: the current user")->type_name("USER");
+  command = add_command(*group, "password", "Change your password, or another user's if you are an administrator");
+  command->add_option("name", options->name, "Username; default: the current user")->type_name("USER");
   add_password_options(*command, options->password);
   command->add_option("--current-password-file", options->current.file, "Read the current password from a file")
       ->type_name("FILE");
@@ -249,11 +249,11 @@ void add_user(CLI::App& root, Session& session) {
   command->footer(examples({"config-center user password", "config-center user password lilei --password-file new"}));
   on_run(*command, session, [&session, options] { return set_password(session, *options); });
 
-  command = named("reset-password", "Set a new password without a login, on the machine of a node");
+  command = named("reset-password", "Reset a password without logging in; run this on a node's machine");
   auto node = std::make_shared<NodeOptions>();
   add_node_options(*command, node);
   add_password_options(*command, options->password);
-  command->add_flag("--generate", options->generate, "Generate a random password and print it once: the default");
+  command->add_flag("--generate", options->generate, "Generate a random password and print it once (default)");
   command->footer(examples({"config-center user reset-password admin --config /etc/config-center/config.yaml",
                             "config-center user reset-password admin --data-dir ./data --password-file new"}));
   on_run(*command, session, [&session, options, node] { return reset_user_password(session, *options, *node); });
@@ -271,7 +271,7 @@ void add_user(CLI::App& root, Session& session) {
                             "config-center user grant lilei publisher --environment prod --application shop"}));
   on_run(*command, session, [&session, options] { return change_grants(session, *options, /*takes=*/false); });
 
-  command = named("revoke", "Revoke a role; give the same scope as in the grant");
+  command = named("revoke", "Revoke a role; specify the same scope as in the grant");
   add_grant_options(*command, options->role, options->scope);
   add_yes(*command, session);
   add_dry_run(*command, session);

@@ -152,7 +152,7 @@ Result<int> keep_files(Session& session, const FileAgentOptions& options) {
 
 void add_agent(CLI::App& root, Session& session) {
   auto options = std::make_shared<FileAgentOptions>();
-  CLI::App* command = add_command(root, "agent", "Keep files up to date with configs, and notify programs of changes");
+  CLI::App* command = add_command(root, "agent", "Keep files in sync with configs, and notify programs of changes");
   CLI::Option* config =
       command->add_option("--config", options->config, "YAML file with the files to update: docs/users/agent.md")
           ->type_name("FILE");
@@ -166,21 +166,21 @@ void add_agent(CLI::App& root, Session& session) {
                    "content. If it fails, the file is not replaced")
       ->excludes(config)
       ->type_name("COMMAND");
-  command->add_option("--command", options->command, "With --file: a command, run with sh once after changes of files")
+  command->add_option("--command", options->command, "With --file: a command to run once with sh after files change")
       ->excludes(config)
       ->type_name("COMMAND");
-  command->add_option("--mode", options->mode, "With --file: the mode of the files, such as 0640")
+  command->add_option("--mode", options->mode, "With --file: the file mode, such as 0640")
       ->excludes(config)
       ->type_name("MODE");
   CLI::Option* process =
-      command->add_option("--process", options->process, "With --signal: the name of the process")->type_name("NAME");
+      command->add_option("--process", options->process, "With --signal: the process name")->type_name("NAME");
   CLI::Option* signal =
-      command->add_option("--signal", options->signal, "With --file: a signal for --process after changes of files")
+      command->add_option("--signal", options->signal, "With --file: a signal to send to --process after files change")
           ->excludes(config)
           ->needs(process)
           ->type_name("SIGNAL");
   process->needs(signal);
-  command->add_option("--url", options->url, "With --file: send a POST request to this URL after changes of files")
+  command->add_option("--url", options->url, "With --file: send a POST request to this URL after files change")
       ->excludes(config)
       ->type_name("URL");
   command
@@ -204,10 +204,10 @@ void add_agent(CLI::App& root, Session& session) {
     if (!options->is_ready.empty()) {
       if (agent::is_ready(options->is_ready)) return 0;
       return fail(Code::unavailable,
-                  translated("not ready: {} does not exist yet; the log of the agent says why", options->is_ready));
+                  translated("not ready: {} does not exist yet; see the agent's log", options->is_ready));
     }
     if (options->config.empty() && options->files.empty())
-      return wrong_usage(translated("give the files to update: --config FILE, or --file CONFIG=PATH"));
+      return wrong_usage(translated("specify the files to update: --config FILE, or --file CONFIG=PATH"));
     return keep_files(session, *options);
   });
 }

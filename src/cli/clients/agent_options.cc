@@ -39,12 +39,12 @@ std::vector<std::pair<std::string, std::string>> headers_with_host_name() {
 void add_agent_options(CLI::App& command, AgentOptions& options) {
   command
       .add_option("--token-file", options.token_file,
-                  "File with the access key or the token of the pod, which is read for each request (default: "
-                  "CONFIG_CENTER_TOKEN, CONFIG_CENTER_TOKEN_FILE, or a login)")
+                  "File with the access key or pod token, reread on every request (default: CONFIG_CENTER_TOKEN, "
+                  "CONFIG_CENTER_TOKEN_FILE, or a login)")
       ->type_name("FILE");
   command
       .add_option("--start-timeout", options.start_timeout,
-                  "How long to try all servers at the start before using the last copy (default: 10s)")
+                  "How long to try the servers at startup before falling back to the last copy (default: 10s)")
       ->type_name("DURATION");
   command
       .add_option("--copies", options.copies,

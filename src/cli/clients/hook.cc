@@ -34,7 +34,7 @@ Result<int> run_hook(const std::string& command, const std::map<std::string, std
   while ((ended = ::waitpid(child, &status, 0)) < 0 && errno == EINTR) {
   }
   signals.forward_to(0);
-  if (ended < 0) return fail(Code::internal, translated("wait for \"{}\" failed", command));
+  if (ended < 0) return fail(Code::internal, translated("failed to wait for \"{}\"", command));
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 

@@ -51,9 +51,9 @@ std::string missing_nodes_text(const std::set<NodeId>& nodes) {
   names.reserve(nodes.size());
   for (const NodeId& node : nodes)
     names.push_back(node.text());
-  return translated_plural(names.size(), "incomplete: node {} did not answer, so its instances are missing or outdated",
-                           "incomplete: nodes {} did not answer, so their instances are missing or outdated",
-                           list_text(names));
+  return translated_plural(
+      names.size(), "incomplete: node {} did not respond, so its instances are missing or outdated",
+      "incomplete: nodes {} did not respond, so their instances are missing or outdated", list_text(names));
 }
 
 void warn_of_missing_nodes(Session& session, const std::set<NodeId>& nodes) {
@@ -67,7 +67,7 @@ std::string last_refusal_text(const std::optional<contract::InstanceRefusal>& re
   if (!refusal) return {};
   const std::string content = !refusal->gray.empty()  ? translated("gray release {}", refusal->gray)
                               : refusal->version != 0 ? translated("release {}", refusal->version)
-                                                      : translated("an earlier content");
+                                                      : translated("earlier content");
   return refusal->reason.empty() ? content : translated("{}: {}", content, refusal->reason);
 }
 
@@ -113,12 +113,12 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   const auto lacks_reason = [](const contract::Instance& each) { return each.refusal && each.refusal->reason.empty(); };
   if (std::ranges::any_of(shown, lacks_reason)) {
     session.add_notice(
-        translated("a refusal has no reason: the instance gave none, or you lack the permission reveal or read_draft"));
+        translated("a refusal is shown without a reason: the instance gave none, or you lack the reveal or read_draft "
+                   "permission"));
   }
   warn_of_missing_nodes(session, missing);
   if (is_filling)
-    session.add_notice(
-        translated("incomplete: a node has started within the last minute, so instances may be missing"));
+    session.add_notice(translated("incomplete: a node started within the last minute, so instances may be missing"));
   return session.print_list(
       shown,
       columns({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "APPLICATION", "CLIENT",
@@ -130,9 +130,9 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
                      each.access_key_name.empty() ? each.access_key : each.access_key_name + ":" + each.access_key,
                      each.seen, last_refusal_text(each.refusal));
       },
-      !missing.empty() ? translated("none on the nodes that answered")
+      !missing.empty() ? translated("none on the nodes that responded")
       : is_filling     ? translated("none so far")
-      : all.empty()    ? translated("no program waits for it, or has read it in the last 15 minutes")
+      : all.empty()    ? translated("no client is watching it or has read it in the last 15 minutes")
                        : translated("all have the latest release"));
 }
 
@@ -140,7 +140,8 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
 
 void add_instances(CLI::App& root, Session& session) {
   auto options = std::make_shared<InstancesOptions>();
-  CLI::App* command = add_command(root, "instances", "Show the instances of a config, with their releases and states");
+  CLI::App* command =
+      add_command(root, "instances", "Show the instances that read a config, with their releases and states");
   command->add_option("where", options->where, "Config, or environment[/application[/cluster]]")->type_name("PLACE");
   command->add_flag("--behind", options->behind, "Only instances with an outdated release");
   command->footer(examples({

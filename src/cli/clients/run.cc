@@ -57,31 +57,30 @@ void add_run(CLI::App& root, Session& session) {
   CLI::App* command = add_command(root, "run", "Start a program with configs as environment variables");
   command
       ->add_option("--from", options->program.configs,
-                   "Config, or prefix that ends in '/'; may be repeated: later configs have priority")
+                   "Config, or prefix that ends in '/'; may be repeated: later configs take precedence")
       ->required()
       ->allow_extra_args(false)
       ->type_name("CONFIG|PREFIX/");
   command->add_option("command", options->program.command, "The program and its arguments, after --")
       ->required()
       ->type_name("COMMAND");
-  command->add_option("--variable-prefix", options->program.prefix, "Prefix for the names of the variables")
-      ->type_name("TEXT");
+  command->add_option("--variable-prefix", options->program.prefix, "Prefix for variable names")->type_name("TEXT");
   command
       ->add_option_function<std::string>(
           "--variable-style",
           [options](const std::string& text) {
             options->program.keys.variable_style = agent::parse_variable_style(text).value();
           },
-          "The name for db.maxSize. spring (default): DB_MAXSIZE; dotnet: db__maxSize; unchanged: db.maxSize")
+          "How to name db.maxSize. spring (default): DB_MAXSIZE; dotnet: db__maxSize; unchanged: db.maxSize")
       ->check(one_of({"spring", "dotnet", "unchanged"}))
       ->type_name("STYLE");
   command->add_flag("--keep-placeholders", options->program.keys.keep_placeholders,
-                    "Leave placeholders in values to the program; default: replace them as Spring Boot does");
+                    "Leave placeholders for the program to resolve; default: resolve them as Spring Boot does");
   command->add_flag("--override", options->program.replace_set,
                     "Replace variables that are already set; default: keep them");
   command
       ->add_option("--profile", options->program.profiles,
-                   "Spring profile, which selects configs below a prefix, and documents")
+                   "Spring profile; selects the configs under a prefix and the documents within them")
       ->allow_extra_args(false)
       ->type_name("NAME");
   CLI::Option* restart =
@@ -91,7 +90,7 @@ void add_run(CLI::App& root, Session& session) {
       ->excludes(restart);
   command
       ->add_option("--splay", options->splay,
-                   "Apply a change after a random delay up to this time (default: immediately)")
+                   "Apply a change after a random delay of up to this long (default: immediately)")
       ->type_name("DURATION");
   command
       ->add_option("--stop-signal", options->stop_signal,
@@ -103,9 +102,8 @@ void add_run(CLI::App& root, Session& session) {
       ->type_name("DURATION");
   add_agent_options(*command, options->agent);
   command->footer(
-      "\n"
-      "The key server.max-threads becomes SERVER_MAXTHREADS, hosts[0].name becomes HOSTS_0_NAME.\n"
-      "Exit status: that of the program; 128 + N if signal N ended it; 127 if the program does not exist.\n" +
+      "\nThe key server.max-threads becomes SERVER_MAXTHREADS, hosts[0].name becomes HOSTS_0_NAME.\n"
+      "Exit status: the program's own; 128 + N if it was killed by signal N; 127 if it was not found.\n" +
       examples({
           "config-center run --from prod/shop/default/application.yaml -- java -jar shop.jar",
           "config-center run --from prod/shop/default/ --restart --splay 10s -- ./shop --port 80",

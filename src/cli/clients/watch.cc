@@ -61,7 +61,7 @@ Result<std::vector<contract::WatchItem>> items_of(const WatchOptions& options) {
       TRY(const Where where, parse_where(each));
       if (where.environment.empty()) {
         return wrong_usage(
-            translated("give configs to watch: a config, or a prefix such as dev, dev/shop or dev/shop/default/"));
+            translated("specify configs to watch: a config, or a prefix such as dev, dev/shop or dev/shop/default/"));
       }
       items.push_back({.prefix = each.ends_with('/') ? each : each + "/"});
     } else {
@@ -285,7 +285,7 @@ class Watch {
   Result<std::optional<http::ClientResponse>> content_for_command(const std::string& key,
                                                                   Result<http::ClientResponse> answer) {
     if (!answer && answer.error().code == Code::not_found) {
-      fmt::print(stderr, "{}", translated("{} was deleted meanwhile; the deletion follows\n", key));
+      fmt::print(stderr, "{}", translated("{} was deleted in the meantime; the deletion is reported next\n", key));
       return std::nullopt;
     }
     if (!answer) return fail(std::move(answer).error());
@@ -341,7 +341,7 @@ class Watch {
     if (status == 0 || DeferredSignals::noted() != 0) return {};
     const std::string message = translated("the command failed with status {} for {}", status, change.key);
     if (options_.once) return fail(Code::internal, message);
-    fmt::print(stderr, "{}", translated("{}; watching on\n", message));
+    fmt::print(stderr, "{}", translated("{}; still watching\n", message));
     return {};
   }
 
@@ -371,7 +371,7 @@ Result<> watch(Session& session, const WatchOptions& options) {
 void add_watch(CLI::App& root, Session& session) {
   auto options = std::make_shared<WatchOptions>();
   CLI::App* command =
-      add_command(root, "watch", "Print a line for each change of configs, or run a command with the new content");
+      add_command(root, "watch", "Print a line whenever a config changes, or run a command with the new content");
   command->add_option("what", options->what, "Configs or prefixes: dev, dev/shop, dev/shop/default/conf.d/")
       ->required()
       ->type_name("CONFIG|PREFIX");
@@ -381,9 +381,10 @@ void add_watch(CLI::App& root, Session& session) {
                    "$CONFIG_CENTER_FILE; other variables: $CONFIG_CENTER_CONFIG, _REVISION, _RELEASE, _DELETED")
       ->type_name("COMMAND");
   command->add_flag("--once", options->once, "Exit after the first change");
-  command->add_option("--timeout", options->timeout, "Exit after this time: 30s, 5m; with --once that is a failure")
+  command
+      ->add_option("--timeout", options->timeout, "Exit after this time: 30s, 5m; with --once, timing out is a failure")
       ->type_name("DURATION");
-  CLI::Option* initial = command->add_flag("--initial", options->initial, "Begin with what is published now");
+  CLI::Option* initial = command->add_flag("--initial", options->initial, "Report the current releases first");
   command->add_option("--after", options->after, "Start after this revision instead of now")
       ->check(whole_number())
       ->type_name("REVISION")

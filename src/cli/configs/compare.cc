@@ -42,9 +42,9 @@ void add_rows(Table& table, const contract::ComparedConfig& config) {
     }
     return;
   }
-  const std::string what = config.difference == Difference::text     ? translated("(same keys, other text)")
+  const std::string what = config.difference == Difference::text     ? translated("(same keys, different text)")
                            : config.difference == Difference::hidden ? translated("(secret, not compared)")
-                           : config.difference == Difference::other  ? translated("(other text)")
+                           : config.difference == Difference::other  ? translated("(different text)")
                                                                      : "";
   table.add({config.name, what, version_cell(config.left), version_cell(config.right)});
 }
@@ -142,7 +142,7 @@ Result<bool> compare_places(Session& session, DiffOptions options) {
   options.left = place(options.left);
   options.right = options.right.empty() ? options.left : place(options.right);
   if (options.left == options.right && options.left_at == options.right_at)
-    return wrong_usage(translated("give a second part to compare with, or an earlier time with --left-at"));
+    return wrong_usage(translated("specify a second place to compare with, or an earlier time with --left-at"));
   TRY(const auto left, place_at(options.left, options.left_at));
   TRY(const auto right, place_at(options.right, options.right_at));
   const auto environment = [](const std::string& place) { return place.substr(0, place.find('/')); };

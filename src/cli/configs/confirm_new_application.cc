@@ -36,11 +36,12 @@ Result<std::optional<NewPlace>> new_place(Session& session, const ConfigKey& key
     TRY(const std::vector<Application> applications, session.list(contract::kListApplications));
     if (ApplicationNames(session).is_shared(key.application)) {
       return NewPlace{
-          translated("this makes the shared application \"{}\", which every application can read", key.application),
-          translated("make the shared application \"{}\", which every application can read", key.application), ""};
+          translated("this creates the shared application \"{}\", which every application can read", key.application),
+          translated("create the shared application \"{}\", which every application can read", key.application), ""};
     }
-    return NewPlace{translated("this makes the application \"{}\"", key.application),
-                    translated("make the application \"{}\"", key.application), near_in(applications, key.application)};
+    return NewPlace{translated("this creates the application \"{}\"", key.application),
+                    translated("create the application \"{}\"", key.application),
+                    near_in(applications, key.application)};
   }
   if (key.cluster.empty()) return std::nullopt;
   TRY(const std::vector<Cluster> all, session.list(contract::kListClusters, {key.environment, key.application}));

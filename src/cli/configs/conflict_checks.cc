@@ -20,7 +20,7 @@ Result<> check_draft_is_own(Session& session, const ConfigKey& key) {
     TRY(const auto caller, session.call(contract::kWhoAmI));
     if (draft.author == caller.name) return {};
     return fail(Code::conflict,
-                translated("{} saved a draft of {} at {}: check it, then repeat this command with --force",
+                translated("{} saved a draft of {} at {}: review it, then rerun this command with --force",
                            draft.author, name, time_text(draft.time)));
   }
   return {};

@@ -38,8 +38,9 @@ void add_delete(CLI::App& root, Session& session) {
   CLI::App* command =
       add_command(root, "delete", "Delete a config; watching clients are notified, and the history is kept");
   command->add_option("config", options->key, "environment/application/cluster/name")->required()->type_name("CONFIG");
-  command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
-  add_if_match(*command, options->if_match, "Only if the config still has this revision");
+  command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
+      ->type_name("TEXT");
+  add_if_match(*command, options->if_match, "Only if the config is still at this revision");
   add_emergency(*command, session);
   add_change_request(*command, options->change_request);
   add_yes(*command, session);

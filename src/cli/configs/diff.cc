@@ -25,7 +25,7 @@ namespace {
 Result<bool> print_unified(Session& session, const std::string& unified, const std::string& from,
                            const std::string& to) {
   if (unified.empty() && session.output == Output::table)
-    fmt::print(stderr, "{}", translated("{} and {} are equal\n", from, to));
+    fmt::print(stderr, "{}", translated("{} and {} are identical\n", from, to));
   TRYV(session.print({{"from", from}, {"to", to}, {"equal", unified.empty()}, {"diff", unified}},
                      [&] { return printed_diff(unified); }));
   return !unified.empty();
@@ -150,16 +150,16 @@ void add_diff(CLI::App& root, Session& session) {
                    "release; A alone: compared with "
                    "published; default: published..draft")
       ->type_name("PLACE|A..B");
-  command->add_option("--left-at", options->left_at, "Compare the first part at this revision or time")
+  command->add_option("--left-at", options->left_at, "Compare the left side as of this revision or time")
       ->type_name("REVISION|TIME");
-  command->add_option("--right-at", options->right_at, "Compare the second part at this revision or time")
+  command->add_option("--right-at", options->right_at, "Compare the right side as of this revision or time")
       ->type_name("REVISION|TIME");
-  command->add_option("-f,--file", options->file, "Compare the published content with this file; - is standard input")
+  command->add_option("-f,--file", options->file, "Compare the published content with this file; - for standard input")
       ->excludes("--left-at", "--right-at")
       ->type_name("FILE");
   command->add_flag("--all", options->all, "Count environment-specific values as differences, and show passwords");
-  command->add_flag("--text", options->text, "Also show the differences of the texts");
-  command->add_flag("--exit-code", options->exit_code, "Exit status 1 if there are differences");
+  command->add_flag("--text", options->text, "Also show a text diff");
+  command->add_flag("--exit-code", options->exit_code, "Exit with status 1 if there are differences");
   add_consistency_options(*command, options->read_consistency);
   command->footer(examples({
       "config-center diff dev/shop/default/application.yaml 1..2",

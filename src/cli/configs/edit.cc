@@ -122,7 +122,7 @@ Result<> print_edited(Session& session, const EditOptions& options, const http::
   TRY(const auto draft, client::response_of(contract::kSaveDraft, response));
   if (draft.problem)
     session.notice =
-        translated("warning: the draft cannot be published in this state: {}", translated_error(draft.problem->error));
+        translated("warning: the draft cannot be published as is: {}", translated_error(draft.problem->error));
   return session.print(draft.json,
                        [&] { return translated("saved the draft of {}: revision {}\n", options.key, draft.revision); });
 }
@@ -176,7 +176,8 @@ void add_edit(CLI::App& root, Session& session) {
   auto options = std::make_shared<EditOptions>();
   CLI::App* command = add_command(root, "edit", "Edit a config in an editor ($VISUAL, $EDITOR or vi), and publish it");
   command->add_option("config", options->key, "environment/application/cluster/name")->required()->type_name("CONFIG");
-  command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
+  command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
+      ->type_name("TEXT");
   command->add_flag("--draft", options->draft, "Edit the draft, or create one, instead of publishing");
   add_empty(*command, options->empty);
   add_no_wait(*command, session);

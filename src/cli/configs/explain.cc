@@ -23,9 +23,9 @@ using contract::LastChange;
 
 std::string why_change_is_unknown(const LastChange& change) {
   if (change.unknown == contract::kHistoryDeleted) return translated("older releases were deleted");
-  if (change.unknown == contract::kHistoryUnavailable) return translated("the archive does not answer");
+  if (change.unknown == contract::kHistoryUnavailable) return translated("the archive is not responding");
   if (change.unknown == contract::kHistoryTooLong) return translated("older releases were not searched");
-  if (change.unknown == contract::kHistorySecret) return translated("the release before is secret");
+  if (change.unknown == contract::kHistorySecret) return translated("the previous release is secret");
   return visible(change.unknown);
 }
 
@@ -65,24 +65,25 @@ std::string why_overridden(const contract::KeySource& source) {
   if (source.overridden_by == contract::kByPriority) return translated("lower priority");
   if (source.overridden_by == contract::kByList) return translated("its list is replaced");
   if (source.overridden_by == contract::kByGrayRelease) return translated("replaced by a gray release");
-  if (source.overridden_by == contract::kByCluster) return translated("replaced by the config of the cluster");
+  if (source.overridden_by == contract::kByCluster) return translated("replaced by the cluster's own config");
   return source.overridden_by;
 }
 
 std::string unread_source_warning(const contract::UnreadSource& unread) {
   const std::string name = visible(unread.name);
   if (unread.reason == contract::kUnreadSecret)
-    return translated("The instance may get another value: {} is secret, and requires the permission reveal", name);
+    return translated("The instance may get a different value: {} is secret, and requires the reveal permission", name);
   if (unread.reason == contract::kUnreadShared)
-    return translated("The instance may get another value: you may not read the shared application ({})", name);
-  return translated("The instance may get another value: an encrypted value in {} selects profiles or imports", name);
+    return translated("The instance may get a different value: you cannot read the shared application ({})", name);
+  return translated("The instance may get a different value: an encrypted value in {} selects profiles or imports",
+                    name);
 }
 
 std::string explained_instance_line(const contract::ExplainedInstance& instance) {
   const std::string name = visible(trim(instance.name + " " + instance.address));
   if (instance.seen != Wall{})
-    return translated("Instance:  {}, as in its request at {}\n", name, time_text(instance.seen));
-  return translated("Instance:  only as given in the options; no request of it was used\n");
+    return translated("Instance:  {}, based on its request at {}\n", name, time_text(instance.seen));
+  return translated("Instance:  based on the options only, not on a recorded request\n");
 }
 
 std::string explanation_text(const contract::Explanation& found) {
@@ -97,7 +98,7 @@ std::string explanation_text(const contract::Explanation& found) {
     out += translated("Searched:  {}\n",
                       found.configs.empty() ? translated("no configs") : visible(list_text(found.configs)));
     if (!found.left_out.empty())
-      out += translated("Left out:  {}; name them with --configs\n", visible(list_text(found.left_out)));
+      out += translated("Left out:  {}; include them with --configs\n", visible(list_text(found.left_out)));
   }
   if (found.changed) out += translated("Changed:   {}\n", last_change_text(*found.changed));
   if (found.previous) out += translated("Before:    {}\n", visible(*found.previous));
@@ -139,10 +140,10 @@ std::string listed_keys_text(const contract::Explanation& found) {
 Result<int> explain_value(Session& session, const ExplainOptions& options) {
   TRY(const Where where, parse_where(options.place));
   if (!where.name_prefix.empty()) {
-    return wrong_usage(translated(
-        "for a value, name the application: explain ENVIRONMENT/APPLICATION/CLUSTER KEY. For the lines of a config, "
-        "leave out the key: explain {}",
-        options.place));
+    return wrong_usage(
+        translated("for a value, specify the application: explain ENVIRONMENT/APPLICATION/CLUSTER KEY. For the lines "
+                   "of a config, leave out the key: explain {}",
+                   options.place));
   }
   if (where.application.empty()) {
     return wrong_usage(translated(
@@ -220,39 +221,38 @@ void add_explain(CLI::App& root, Session& session) {
       "Show where a value comes from and who changed it, or who last changed each line of a config (blame)");
   command
       ->add_option("place", options->place,
-                   "environment/application[/cluster], for one key or for all; without KEY also a config")
+                   "environment/application[/cluster], for one key or for all; or a config, if KEY is omitted")
       ->required()
       ->type_name("PLACE");
   CLI::Option* name = command
                           ->add_option("key", wanted.key,
                                        "The full name of the key, such as pool.size; exit status 1 if it has no value")
                           ->type_name("KEY");
-  CLI::Option* apollo =
-      command->add_option("--namespace", wanted.apollo_namespace, "As a client of Apollo reads this namespace")
-          ->type_name("NAME");
-  command->add_option("--data-center", wanted.data_center, "With --namespace: the data center (idc) of the client")
+  CLI::Option* apollo = command
+                            ->add_option("--namespace", wanted.apollo_namespace,
+                                         "Resolve the key as an Apollo client reading this namespace would")
+                            ->type_name("NAME");
+  command->add_option("--data-center", wanted.data_center, "With --namespace: the client's data center (idc)")
       ->needs(apollo)
       ->type_name("NAME");
-  command
-      ->add_option("--profiles", wanted.profiles, "Profiles of Spring Boot, such as dev,eu; the last one has priority")
+  command->add_option("--profiles", wanted.profiles, "Spring Boot profiles, such as dev,eu; the last one wins")
       ->excludes(apollo)
       ->type_name("NAMES");
   command
       ->add_option("--configs", wanted.configs,
-                   "Names without profile and extension; the last one has priority. Default: application")
+                   "Names without profile or extension; the last one wins. Default: application")
       ->excludes(apollo)
       ->type_name("NAMES");
   command
       ->add_option("--instance", wanted.instance,
-                   "With the gray releases of this instance: its name or IP address, as in config-center instances")
+                   "Apply the gray releases that this instance gets: a name or IP address from config-center instances")
       ->type_name("NAME");
-  command->add_option("--labels", wanted.labels, "The labels of the instance; default: those of its latest request")
+  command->add_option("--labels", wanted.labels, "Instance labels; default: from its latest request")
       ->type_name("NAMES");
-  command
-      ->add_option("--address", wanted.address, "The IP address of the instance; default: that of its latest request")
+  command->add_option("--address", wanted.address, "Instance IP address; default: from its latest request")
       ->type_name("ADDRESS");
   command->add_flag("--reveal", wanted.reveal,
-                    "Also show secret values; requires the permission reveal, and is audited");
+                    "Also show secret values; requires the reveal permission, and is audited");
   for (const char* of_value : {"--instance", "--labels", "--address"})
     command->get_option(of_value)->needs(name);
   command->add_option("--release", options->version, "Without KEY: this release instead of the published one")
@@ -264,7 +264,7 @@ void add_explain(CLI::App& root, Session& session) {
       "config-center explain dev/shop server.port",
       "config-center explain dev/shop server.port --profiles dev,eu --instance shop-3",
       "config-center explain dev/shop server.port --namespace application",
-      "config-center explain dev/shop   all keys, own and inherited",
+      "config-center explain dev/shop   all keys, including inherited ones",
       "config-center explain dev/shop/default/application.yaml   who last changed each line",
       "config-center explain dev/shop/default/application.yaml --release 1",
   }));

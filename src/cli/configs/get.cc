@@ -58,7 +58,7 @@ Result<> print_value_of_config(Session& session, const GetOptions& options, cons
   if (is_masked(config)) return fail(reveal_required(options.key));
   TRY(const Format format, parse_format(config.header("X-Config-Format")));
   if (!has_flat_keys(format))
-    return wrong_usage(translated("{} has the format {}, which has no keys", options.key, to_string(format)));
+    return wrong_usage(translated("{} is in {} format, which has no keys", options.key, to_string(format)));
   TRY(const FlatDocuments documents, flatten(format, config.body));
   FlatKeys keys;
   merge(keys, documents, std::vector<std::string>{"default"});
@@ -87,7 +87,7 @@ Result<> get_merged(Session& session, const GetOptions& options) {
     keys.push_back({key, value});
   TRYV(check_sources(session, options.key, merged.sources));
   if (!merged.left_out.empty())
-    session.add_notice(translated("left out: {}; name them with --configs", visible(list_text(merged.left_out))));
+    session.add_notice(translated("left out: {}; include them with --configs", visible(list_text(merged.left_out))));
   if (!options.name.empty()) return print_value(session, options, keys);
   const std::string text = merged.document ? *merged.document : properties_text(keys);
   if (!options.output_file.empty() && options.output_file != "-")
@@ -149,48 +149,47 @@ Result<> get(Session& session, const GetOptions& options) {
 
 void add_get(CLI::App& root, Session& session) {
   auto options = std::make_shared<GetOptions>();
-  CLI::App* command =
-      add_command(root, "get", "Print the unchanged content of a config; with -o json also its metadata");
-  command->add_option("config", options->key, "environment/application/cluster/name; with --merged without the name")
+  CLI::App* command = add_command(root, "get", "Print a config exactly as published; -o json adds its metadata");
+  command->add_option("config", options->key, "environment/application/cluster/name; omit the name with --merged")
       ->required()
       ->type_name("CONFIG");
   CLI::Option* name = command
                           ->add_option("key", options->name,
-                                       "Print only the value of this key, such as pool.size, or the keys below it")
+                                       "Print only the value of this key, such as pool.size, or the keys under it")
                           ->type_name("KEY");
-  CLI::Option* version = command->add_option("--release", options->version, "This release instead of the published one")
-                             ->check(positive())
-                             ->type_name("N");
+  CLI::Option* version =
+      command->add_option("--release", options->version, "Print this release instead of the current one")
+          ->check(positive())
+          ->type_name("N");
   command
-      ->add_option("--gray", options->gray,
-                   "This gray release; main: the release for all instances; @REVISION: a content from the history")
+      ->add_option(
+          "--gray", options->gray,
+          "Print this gray release; main: the release for all instances; @REVISION: earlier content from the history")
       ->excludes(version)
       ->type_name("NAME");
-  command->add_option("--if-none-match", options->if_none_match, "Print nothing if the config still has this revision")
+  command
+      ->add_option("--if-none-match", options->if_none_match, "Print nothing if the config is still at this revision")
       ->check(whole_number())
       ->type_name("REVISION");
   command
       ->add_option("--output-file", options->output_file,
                    "Write to this file instead: an existing file is replaced atomically and keeps its mode; a new file "
-                   "with a secret config has mode 0600; - is standard output")
+                   "with a secret config has mode 0600; - for standard output")
       ->excludes(name)
       ->type_name("FILE");
   command->add_flag("--encrypted", options->sealed,
-                    "Keep single secret values encrypted, as they are published, to copy them elsewhere");
-  CLI::Option* merged = command->add_flag(
-      "--merged", options->merged, "All configs of an application as keys and values, in the same way as Spring Boot");
-  command
-      ->add_option("--profiles", options->profiles,
-                   "With --merged: profiles, such as dev,eu; the last one has priority")
+                    "Leave encrypted values as published, so that you can copy them elsewhere");
+  CLI::Option* merged = command->add_flag("--merged", options->merged,
+                                          "Merge an application's configs into keys and values, as Spring Boot does");
+  command->add_option("--profiles", options->profiles, "With --merged: profiles, such as dev,eu; the last one wins")
       ->needs(merged)
       ->type_name("NAMES");
   command
-      ->add_option(
-          "--configs", options->configs,
-          "With --merged: names without profile and extension; the last one has priority. Default: application")
+      ->add_option("--configs", options->configs,
+                   "With --merged: names without profile or extension; the last one wins. Default: application")
       ->needs(merged)
       ->type_name("NAMES");
-  command->add_flag("--resolve", options->resolve, "With --merged: replace placeholders such as ${server.port}")
+  command->add_flag("--resolve", options->resolve, "With --merged: resolve placeholders such as ${server.port}")
       ->needs(merged);
   command->add_option("--as", options->as, "With --merged: properties, yaml or json")
       ->needs(merged)

@@ -92,7 +92,7 @@ Result<> history(Session& session, const HistoryOptions& options) {
   if (std::ranges::count(folder, '/') > 2) {
     if (!is_filtered) return history_of_config(session, options);
     return wrong_usage(
-        translated("--since, --until, --author and --emergency are for an environment or an application"));
+        translated("--since, --until, --author and --emergency apply only to an environment or an application"));
   }
   query.environment = place.environment;
   query.application = place.application;
@@ -105,13 +105,12 @@ Result<> history(Session& session, const HistoryOptions& options) {
 
 void add_history(CLI::App& root, Session& session) {
   auto options = std::make_shared<HistoryOptions>();
-  CLI::App* command =
-      add_command(root, "history", "List the recent changes, or the releases of a config, newest first");
+  CLI::App* command = add_command(root, "history", "List recent changes or a config's releases, newest first");
   command->add_option("where", options->where, "An environment, an application in it, or a config; default: everywhere")
       ->type_name("PLACE");
   add_period_options(*command, options->period);
-  command->add_option("--author", options->author, "By this user or access key")->type_name("NAME");
-  command->add_flag("--emergency", options->emergency, "Only emergencies");
+  command->add_option("--author", options->author, "Only actions by this user or access key")->type_name("NAME");
+  command->add_flag("--emergency", options->emergency, "Only emergency publishes");
   add_page_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(examples({

@@ -156,19 +156,19 @@ Result<int> run_lint(const Session& session, const LintOptions& options) {
 void add_lint(CLI::App& root, Session& session) {
   auto options = std::make_shared<LintOptions>();
   CLI::App* command = add_command(
-      root, "lint", "Check files for content that common parsers reject or read differently; needs no server");
-  command->add_option("files", options->files, "Files to check; - is standard input")->required()->type_name("FILE");
+      root, "lint", "Check files for content that common parsers reject or read differently; no server required");
+  command->add_option("files", options->files, "Files to check; - for standard input")->required()->type_name("FILE");
   command
       ->add_option("--reader", options->readers,
-                   "Parser of the application, such as spring-boot@3.5; may be repeated. Default: common ones")
+                   "Parser that the application uses, such as spring-boot@3.5; may be repeated. Default: common ones")
       ->type_name("READER");
-  command->add_option("--format", options->format, "Format; default: from the name")
+  command->add_option("--format", options->format, "Format; default: inferred from the file name")
       ->type_name("FORMAT")
       ->check(one_of(format_names()));
-  command->add_option("--schema", options->schema, "JSON Schema to validate the files with")->type_name("FILE");
+  command->add_option("--schema", options->schema, "JSON Schema to validate the files against")->type_name("FILE");
   command->add_flag("--sarif", options->sarif, "Print a SARIF report, for GitHub and editors");
-  command->add_flag("--strict", options->strict, "Exit status 1 also for warnings");
-  command->add_flag("--allow-passwords", options->allow_passwords, "Do not warn of passwords in clear text");
+  command->add_flag("--strict", options->strict, "Exit with status 1 on warnings too");
+  command->add_flag("--allow-passwords", options->allow_passwords, "Do not warn about plaintext passwords");
   command->add_flag("--fix", options->fix, "Fix problems that have only one possible correction");
   command->footer(examples({
       "config-center lint application.yaml",

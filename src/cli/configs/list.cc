@@ -39,7 +39,7 @@ Result<> list_configs(Session& session, const ConfigListOptions& options) {
 void add_list(CLI::App& root, Session& session) {
   auto options = std::make_shared<ConfigListOptions>();
   CLI::App* command = add_command(root, "list", "List and search published configs");
-  command->add_option("where", options->where, "environment[/application[/cluster[/prefix of the name]]]; default: all")
+  command->add_option("where", options->where, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("WHERE");
   command->add_option("-s,--search", options->search, "Only configs whose address contains this text")
       ->type_name("WORDS");

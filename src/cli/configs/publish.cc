@@ -83,9 +83,8 @@ Result<> propose_config(Session& session, const PublishOptions& options, const c
 Result<> publish_config(Session& session, const PublishOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   if (options.from_draft == !options.file.empty()) {
-    return wrong_usage(
-        translated("give the content with --file FILE (--file - for standard input), or publish the draft with "
-                   "--from-draft"));
+    return wrong_usage(translated(
+        "specify the content with --file FILE (--file - for standard input), or publish the draft with --from-draft"));
   }
   if (options.from_draft && !options.format.empty())
     return wrong_usage(translated("a draft has its own format; omit --format"));
@@ -117,23 +116,26 @@ void add_publish(CLI::App& root, Session& session) {
   auto options = std::make_shared<PublishOptions>();
   CLI::App* command = add_command(root, "publish", "Publish a new release of a config from a file or from its draft");
   command->add_option("config", options->key, "environment/application/cluster/name")->required()->type_name("CONFIG");
-  command->add_option("-f,--file", options->file, "File with the content; - is standard input")->type_name("FILE");
-  command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
-  command->add_option("--format", options->format, "Format; default: that of the config, or from its name")
+  command->add_option("-f,--file", options->file, "File to read the content from; - for standard input")
+      ->type_name("FILE");
+  command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
+      ->type_name("TEXT");
+  command
+      ->add_option("--format", options->format,
+                   "Format; default: the config's current format, or inferred from its name")
       ->check(one_of(format_names()))
       ->type_name("FORMAT");
   auto* secret = command->add_flag(
       "--secret", options->secret,
-      "Make the config secret, also for later releases: it is encrypted, and reading it needs a permission");
-  command->add_flag("--not-secret", options->not_secret, "Make the config no longer secret")->excludes(secret);
-  add_if_match(*command, options->if_match, "Only if the config still has this revision");
+      "Mark the config and its future releases as secret: stored encrypted, and readable only with permission");
+  command->add_flag("--not-secret", options->not_secret, "Stop treating the config as secret")->excludes(secret);
+  add_if_match(*command, options->if_match, "Only if the config is still at this revision");
   command->add_flag("--new", options->only_new, "Only if the config does not exist yet");
   add_empty(*command, options->empty);
   command->add_flag("--from-draft", options->from_draft, "Publish the draft");
-  command->add_flag(
-      "--force", options->force,
-      "Publish even if the content is unchanged, if the config has a newer release than the draft is based on, or if "
-      "a pipeline undoes what people did");
+  command->add_flag("--force", options->force,
+                    "Publish even if the content is unchanged, the draft is based on an older release, or a pipeline "
+                    "would overwrite manual changes");
   add_no_wait(*command, session);
   add_emergency(*command, session);
   add_change_request(*command, options->change_request);

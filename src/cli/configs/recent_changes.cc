@@ -43,7 +43,7 @@ Result<> add_waiting_reviews(Session& session, const RecentChangesQuery& query, 
   TRYV(requests);
   pending.reviews = requests->json.as_array();
   for (const contract::ShownChangeRequest& request : *requests) {
-    pending.text += translated("waits for you: {}, by {}: {}\n", summary_of(request), printable(request.author),
+    pending.text += translated("waiting for you: {}, by {}: {}\n", summary_of(request), printable(request.author),
                                printable(request.title));
   }
   return {};
@@ -56,9 +56,9 @@ Result<> add_running_gray_releases(Session& session, const RecentChangesQuery& q
     if (!is_asked_for(query, parts_of(gray.key))) continue;
     pending.gray_releases.push_back(running.json.at("items").at(i));
     const std::string percent = percent_text(gray.rule.share());
-    pending.text += gray.held ? translated("gray release {} of {} is paused: {} %, instances: {}\n", gray.name,
-                                           gray.key, percent, gray.instances)
-                              : translated("gray release {} of {} is running: {} %, instances: {}\n", gray.name,
+    pending.text += gray.held ? translated("gray release {} of {} is paused: {}%, instances: {}\n", gray.name, gray.key,
+                                           percent, gray.instances)
+                              : translated("gray release {} of {} is running: {}%, instances: {}\n", gray.name,
                                            gray.key, percent, gray.instances);
   }
   return {};
@@ -107,15 +107,15 @@ std::vector<std::string> marks_of_change(const contract::RecentChange& change) {
   if (action == AuditAction::gray_promote) marks.push_back(translated("gray release {} promoted", change.gray));
   if (action == AuditAction::gray_abandon) marks.push_back(translated("gray release {} abandoned", change.gray));
   if (change.gray_percent == "0") {
-    marks.push_back(translated("gray release {} for chosen instances", change.gray));
+    marks.push_back(translated("gray release {} for selected instances", change.gray));
   } else if (!change.gray_percent.empty()) {
-    marks.push_back(translated("gray release {} for {} %", change.gray, change.gray_percent));
+    marks.push_back(translated("gray release {} for {}%", change.gray, change.gray_percent));
   }
   if (change.change_request != 0) marks.push_back(translated("change request {}", change.change_request));
   if (const auto& instances = change.instances) {
     marks.push_back(translated("{} of {} instances", instances->have, instances->total));
     if (instances->states.total() != 0) marks.push_back(states_text(instances->states));
-    if (instances->incomplete) marks.push_back(translated("incomplete: a node has not answered, or has just started"));
+    if (instances->incomplete) marks.push_back(translated("incomplete: a node did not respond or has just started"));
   }
   return marks;
 }
@@ -129,8 +129,8 @@ std::string change_failure_text(const contract::RecentChange& change) {
   std::string text = "  " + translated("FAILED: {}: {}\n", failure.key, reason);
   if (failure.inconclusive) {
     text += "  " + translated(
-                       "not conclusive: the evidence comes from anonymous callers, or from one application "
-                       "alone about a shared config\n");
+                       "inconclusive: the evidence comes from anonymous callers, or from just one of the applications "
+                       "that read a shared config\n");
   }
   if (failure.changed_since) return text + "  " + translated("the config has changed since\n");
   return text + "  " + translated("to roll it back: config-center rollback --revision {}\n", change.revision);
@@ -186,7 +186,7 @@ std::string config_summary_text(const contract::ConfigSummary& config) {
   if (config.difference == Difference::right_only) lines.push_back(translated("created"));
   if (config.difference == Difference::left_only) lines.push_back(translated("deleted"));
   if (config.difference == Difference::hidden) lines.push_back(translated("(secret, not compared)"));
-  if (config.difference == Difference::text) lines.push_back(translated("(same keys, other text)"));
+  if (config.difference == Difference::text) lines.push_back(translated("(same keys, different text)"));
   if (lines.empty() && config.left != config.right)
     lines.push_back(translated("release {} → {}", config.left.value_or(0), config.right.value_or(0)));
   std::string text = lines.empty() ? "  " + config.name + '\n' : "";

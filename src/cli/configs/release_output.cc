@@ -122,7 +122,7 @@ bool is_masked(const http::ClientResponse& answer) {
 }
 
 Error reveal_required(std::string_view key) {
-  return {Code::permission_denied, translated("{} is secret: reading its content requires the permission reveal", key)};
+  return {Code::permission_denied, translated("{} is secret: reading its content requires the reveal permission", key)};
 }
 
 Result<> check_draft_revision(std::string_view key, std::string_view is_at, std::optional<std::uint64_t> wanted) {

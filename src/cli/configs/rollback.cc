@@ -57,7 +57,7 @@ Result<bool> wants_current_passwords(Session& session, const contract::RollbackP
   }
   if (!input_is_terminal()) {
     return wrong_usage(translated(
-        "nothing was changed: add --keep-passwords to keep the current passwords, or --yes to put the old ones back"));
+        "nothing was changed: add --keep-passwords to keep the current passwords, or --yes to restore the old ones"));
   }
   TRY(const std::string answer, ask(translated("Keep the current passwords? [Y/n] "), false));
   return !equal_ignoring_case(trim(answer), "n") && !equal_ignoring_case(trim(answer), "no");
@@ -170,7 +170,7 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
     if (auto done = roll_back_with_preview(session, options); done || done.error().code != Code::not_found) return done;
     const GrayContentInfo& gray = changed.gray_contents.front();
     return fail(Code::not_found,
-                translated("revision {} has only changed a gray release; to end it: config-center gray abandon {} {}",
+                translated("revision {} only changed a gray release; to end it: config-center gray abandon {} {}",
                            options.revision, gray.key, gray.name));
   }
   if (!options.force) TRYV(check_unchanged_since(session, changed));
@@ -182,7 +182,7 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
     for (const contract::HistoryEntry& each : changed.changes) {
       const Version before = each.version_before.value_or(0);
       table.add({each.key_text, each.deleted ? translated("deleted") : translated("release {}", each.version),
-                 before == 0 ? translated("would be deleted") : translated("as release {}", before)});
+                 before == 0 ? translated("would be deleted") : translated("same as release {}", before)});
     }
     const std::string what = translated("revert the changes of revision {}", options.revision);
     return session.print({{"dry_run", true}, {"would", what}, {"changes", changed.json.at("changes")}},
@@ -262,12 +262,13 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
     TRY(const ConfigKey key, parse_key(options.key));
     TRY(const auto history, session.call(contract::kReadHistory, {.key = key, .page = {.limit = 1}}));
     if (history.items.empty() || history.items.front().revision != *options.if_match)
-      return fail(Code::conflict, translated("nothing was rolled back: {} has changed meanwhile", options.key));
+      return fail(Code::conflict, translated("nothing was rolled back: {} changed in the meantime", options.key));
   }
   if (preview.config_count == 0 && !preview.not_undone.empty()) {
-    return fail(Code::conflict,
-                translated("nothing was rolled back, but instances do not read what they read then:\n{}",
-                           trim(warning_lines(preview.not_undone))));
+    return fail(
+        Code::conflict,
+        translated("nothing was rolled back, but instances get different content than they did at that time:\n{}",
+                   trim(warning_lines(preview.not_undone))));
   }
   if (preview.config_count == 0) {
     return session.print({{"revision", preview.revision}, {"published", boost::json::array()}},
@@ -359,7 +360,7 @@ Result<> roll_back(Session& session, RollbackOptions options) {
   const bool one = options.version != 0, all = options.revision != 0;
   if (int{one} + int{all} + int{!options.to.empty()} != 1 || (!all && options.key.empty()))
     return wrong_usage(
-        translated("give a config, or --revision N to revert all changes of revision N, or a place and --to"));
+        translated("specify a config, or --revision N to revert all changes of revision N, or a place and --to"));
   if (!one && options.if_match)
     return wrong_usage(translated("--if-match requires a single config; --revision checks all of its configs"));
   if (options.change_request.is_given() || (!one && !options.key.empty()))
@@ -375,27 +376,28 @@ Result<> roll_back(Session& session, RollbackOptions options) {
 void add_rollback(CLI::App& root, Session& session) {
   auto options = std::make_shared<RollbackOptions>();
   CLI::App* command =
-      add_command(root, "rollback", "Publish an earlier release again, revert one revision, or go back to a time");
+      add_command(root, "rollback", "Republish an earlier release, revert a revision, or restore to a point in time");
   command->add_option("place", options->key, "environment[/application[/cluster[/name]]]")->type_name("PLACE");
-  command->add_option("release", options->version, "Release to publish again; default: the previous one")
+  command->add_option("release", options->version, "Release to roll back to; default: the previous one")
       ->check(positive())
       ->type_name("RELEASE");
   command
       ->add_option("--revision", options->revision,
-                   "Revert all changes of this revision, such as an import, in one revision")
+                   "Atomically revert every change in this revision, such as an import")
       ->check(positive())
       ->type_name("REVISION");
   command
       ->add_option("--to", options->to,
-                   "Make the place as it was at this revision or time, such as 1h, after a preview")
+                   "Restore the configs to this revision or time, such as 1h; shows a preview first")
       ->type_name("REVISION|TIME");
-  command->add_flag("--force", options->force, "With --revision: also configs that have changed since");
+  command->add_flag("--force", options->force, "With --revision: include configs that have changed since");
   command->add_flag("--abandon-gray", options->abandon_gray,
-                    "Also end the gray releases of these configs, so that all instances get the rollback");
+                    "Also abandon the gray releases of these configs, so that all instances get the rollback");
   command->add_flag("--keep-passwords", options->keep_passwords,
                     "Keep the current passwords and encrypted values, and roll back the rest");
-  command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
-  add_if_match(*command, options->if_match, "Only if the config still has this revision");
+  command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
+      ->type_name("TEXT");
+  add_if_match(*command, options->if_match, "Only if the config is still at this revision");
   add_emergency(*command, session);
   add_change_request(*command, options->change_request)
       ->excludes("--if-match")

@@ -118,7 +118,7 @@ void add_schema(CLI::App& root, Session& session) {
   command->add_option("-f,--file", options->file, "The schema, as JSON; - reads standard input")
       ->required()
       ->type_name("FILE");
-  add_if_match(*command, options->if_match, "Only if the schema still has this revision");
+  add_if_match(*command, options->if_match, "Only if the schema is still at this revision");
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center schema set '*/shop/*/application.yaml' --file schema.json",
@@ -126,7 +126,7 @@ void add_schema(CLI::App& root, Session& session) {
   }));
   on_run(*command, session, [&session, options] { return put_schema(session, *options); });
 
-  command = with_pattern("show", "Print the schema of a pattern, or with --effective the combined schema of a config");
+  command = with_pattern("show", "Print the schema for a pattern, or a config's combined schema with --effective");
   command->add_flag("--effective", options->effective,
                     "PATTERN is a config: print one schema that combines all matching ones");
   command->footer(examples({"config-center schema show '*/shop/*/application.yaml'",
@@ -138,8 +138,8 @@ void add_schema(CLI::App& root, Session& session) {
   command->footer(examples({"config-center schema list"}));
   on_run(*command, session, [&session, options] { return list_schemas(session, *options); });
 
-  command = with_pattern("delete", "Delete the schema of a pattern");
-  add_if_match(*command, options->if_match, "Only if the schema still has this revision");
+  command = with_pattern("delete", "Delete the schema for a pattern");
+  add_if_match(*command, options->if_match, "Only if the schema is still at this revision");
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center schema delete '*/shop/*/application.yaml' --yes"}));

@@ -43,13 +43,13 @@ Result<> search(Session& session, const SearchOptions& options) {
 void add_search(CLI::App& root, Session& session) {
   auto options = std::make_shared<SearchOptions>();
   CLI::App* command =
-      add_command(root, "search", "Search the names, keys and contents of published configs, and print the lines");
-  command->add_option("text", options->text, "Text to search for; server.port also finds port below server")
+      add_command(root, "search", "Search the names, keys and content of published configs, and print matching lines");
+  command->add_option("text", options->text, "Text to search for; server.port also finds port under server")
       ->required()
       ->type_name("WORDS");
-  command->add_option("where", options->where, "environment[/application[/cluster[/prefix of the name]]]; default: all")
+  command->add_option("where", options->where, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("WHERE");
-  command->add_flag("--keys", options->keys, "Search only the keys of documents");
+  command->add_flag("--keys", options->keys, "Search keys only");
   add_page_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(examples({

@@ -28,7 +28,7 @@ Result<std::string> value_of(const SealOptions& options) {
 
 Result<> seal(Session& session, const SealOptions& options) {
   TRY(const Where where, parse_where(options.place));
-  if (where.application.empty()) return wrong_usage(translated("give the application: environment/application"));
+  if (where.application.empty()) return wrong_usage(translated("specify the application: environment/application"));
   warn_of_unknown_application(session, where.application);
   TRY(const std::string value, value_of(options));
   TRY(const auto answer, session.call(contract::kSealValue, {where.environment, where.application, value}));
@@ -41,7 +41,7 @@ struct UnsealOptions {
 
 Result<> unseal(Session& session, const UnsealOptions& options) {
   TRY(const Where where, parse_where(options.place));
-  if (where.application.empty()) return wrong_usage(translated("give the application: environment/application"));
+  if (where.application.empty()) return wrong_usage(translated("specify the application: environment/application"));
   TRY(const auto answer, session.call(contract::kUnsealValue, {where.environment, where.application, options.sealed}));
   return session.print(answer.json, [&] { return for_output(answer.value + "\n"); });
 }
@@ -65,8 +65,8 @@ Result<> find_secrets(Session& session, const FindSecretsOptions& options) {
 void add_find_secrets(CLI::App& group, Session& session) {
   auto options = std::make_shared<FindSecretsOptions>();
   CLI::App* command =
-      add_command(group, "find", "List the passwords in clear text in published configs, without values");
-  command->add_option("where", options->where, "environment[/application[/cluster[/prefix of the name]]]; default: all")
+      add_command(group, "find", "List plaintext passwords in published configs, without showing their values");
+  command->add_option("where", options->where, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("WHERE");
   add_page_options(*command, options->page);
   command->footer(examples({"config-center secret find prod"}));
@@ -75,9 +75,9 @@ void add_find_secrets(CLI::App& group, Session& session) {
 
 void add_encrypt(CLI::App& group, Session& session) {
   auto options = std::make_shared<SealOptions>();
-  CLI::App* command = add_command(
-      group, "encrypt",
-      "Encrypt a single value for a config whose other values stay readable; only its application can decrypt it");
+  CLI::App* command =
+      add_command(group, "encrypt",
+                  "Encrypt one value, leaving the rest of the config readable; only its application can decrypt it");
   command->add_option("place", options->place, "environment/application, or a config")->required()->type_name("PLACE");
   command
       ->add_option("--file", options->file,
@@ -94,9 +94,9 @@ void add_encrypt(CLI::App& group, Session& session) {
 void add_decrypt(CLI::App& group, Session& session) {
   auto options = std::make_shared<UnsealOptions>();
   CLI::App* command =
-      add_command(group, "decrypt", "Decrypt a single value; requires the permission reveal, and is audited");
+      add_command(group, "decrypt", "Decrypt a single value; requires the reveal permission, and is audited");
   command->add_option("place", options->place, "environment/application, or a config")->required()->type_name("PLACE");
-  command->add_option("text", options->sealed, "The complete text SEALED(...)")->required()->type_name("TEXT");
+  command->add_option("text", options->sealed, "The entire SEALED(...) string")->required()->type_name("TEXT");
   command->footer(examples({
       "config-center secret decrypt dev/shop \"$(printf %s example | config-center secret encrypt dev/shop)\"",
   }));
@@ -106,7 +106,7 @@ void add_decrypt(CLI::App& group, Session& session) {
 }  // namespace
 
 void add_secret(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "secret", "Encrypt and decrypt single values, and find passwords in clear text")
+  CLI::App* group = add_command(root, "secret", "Encrypt and decrypt individual values, and find plaintext passwords")
                         ->require_subcommand(1);
   group->footer(examples({"config-center secret encrypt dev/shop"}));
   add_encrypt(*group, session);

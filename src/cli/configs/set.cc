@@ -55,7 +55,7 @@ std::string advice_for_missing(Format format, std::string_view content, const As
     for (const FlatKey& each : document.keys)
       names.push_back(each.key);
   const std::string to_add =
-      has_only_texts(format) ? translated(" (--add adds it)") : translated("; config-center edit adds it");
+      has_only_texts(format) ? translated(" (use --add to add it)") : translated("; use config-center edit to add it");
   return (assignment.value ? to_add : "") + did_you_mean(near_miss(assignment.key, names));
 }
 
@@ -118,7 +118,7 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
   const std::optional<Published> inherited = options.add && named ? inherited_config(session, key) : std::nullopt;
   // In another cluster, a new config would replace all keys of the application's config in `default`.
   const bool may_create = inherited && key.cluster == "default" && inherited->format == format_of_name(key.name);
-  if (!before && !may_create) return fail(Code::not_found, translated("there is no {}", name));
+  if (!before && !may_create) return fail(Code::not_found, translated("{} not found", name));
   TRY(const ContentToEdit to_edit, proposed.to_edit(key, before));
   if (!before) {
     TRYV(confirm_new_application(session, key));
@@ -196,7 +196,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
   }
   for (const std::string& each : options.unset)
     values.push_back({each, std::nullopt});
-  if (keys.empty() || values.empty()) return wrong_usage(translated("give configs and values: CONFIG… KEY=VALUE…"));
+  if (keys.empty() || values.empty()) return wrong_usage(translated("specify configs and values: CONFIG… KEY=VALUE…"));
 
   std::vector<Edited> edited;
   ProposedContents proposed(session, options.change_request);
@@ -242,20 +242,21 @@ Result<> set_values(Session& session, const SetOptions& options) {
 void add_set(CLI::App& root, Session& session) {
   auto options = std::make_shared<SetOptions>();
   CLI::App* command =
-      add_command(root, "set", "Change single values in one or more configs, and publish them in one revision");
+      add_command(root, "set", "Change individual values in one or more configs, and publish them in one revision");
   command
       ->add_option("arguments", options->arguments,
                    "Configs or patterns, and values as KEY=VALUE; other values stay unchanged")
       ->required()
       ->type_name("CONFIG... KEY=VALUE");
-  command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
+  command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
+      ->type_name("TEXT");
   command->add_flag("--add", options->add,
-                    "Add missing properties, and keys of the shared config with the same name, to override them");
+                    "Add keys that do not exist yet, including overrides of the shared config with the same name");
   command->add_option("--unset", options->unset, "Remove this key; may be repeated")
       ->allow_extra_args(false)
       ->type_name("KEY");
   add_empty(*command, options->empty);
-  command->add_flag("--force", options->force, "Even if a pipeline undoes what people did");
+  command->add_flag("--force", options->force, "Let a pipeline overwrite manual changes");
   add_no_wait(*command, session);
   add_emergency(*command, session);
   add_change_request(*command, options->change_request);

@@ -113,7 +113,7 @@ bool may_mean_a_zone(std::string_view word) {
 
 Result<Wall> time_in_zone(Wall shown, const std::string& zone) {
   const auto offsets = utc_offsets(zone, shown - std::chrono::days(2));
-  if (!offsets) return wrong_usage(translated("the time zone {} is unknown; use a name such as Europe/Berlin", zone));
+  if (!offsets) return wrong_usage(translated("unknown time zone {}; use a name such as Europe/Berlin", zone));
   Wall time = shown;
   for (const UtcOffset& offset : *offsets) {
     if (offset.from <= shown - offset.ahead) time = shown - offset.ahead;
@@ -126,7 +126,7 @@ Result<Wall> time_of_freeze(std::string_view text, std::string_view zone, Wall n
   TRY(const Wall given, parse_time_option(text, now, Relative::after_now));
   if (zone.empty()) return given;
   if (!lacks_zone(text))
-    return wrong_usage(translated("\"{}\" has an offset and the time zone {}; give only one", text, zone));
+    return wrong_usage(translated("\"{}\" has an offset and the time zone {}; specify only one", text, zone));
   return time_in_zone(written_time(text)->shown, std::string(zone));
 }
 
@@ -168,9 +168,9 @@ Result<std::string> parse_revision_or_time(std::string_view text, Wall now) {
 }
 
 void add_period_options(CLI::App& command, PeriodOptions& options) {
-  command.add_option("--since,--from", options.since, "Start time, or a duration before now: 2026-01-02, 24h")
+  command.add_option("--since,--from", options.since, "Start time, or how long ago: 2026-01-02, 24h")
       ->type_name("TIME");
-  command.add_option("--until,--to", options.until, "End time, or a duration before now")->type_name("TIME");
+  command.add_option("--until,--to", options.until, "End time, or how long ago")->type_name("TIME");
 }
 
 Result<Period> parse_period(const PeriodOptions& options, Wall now) {

@@ -37,8 +37,8 @@ class Notices {
   void finish() {
     if (count_ > kMaxListed)
       session_.add_notice(
-          translated_plural(count_ - kMaxListed, "and {} warning more; to show all: config-center lint FILE",
-                            "and {} warnings more; to show all: config-center lint FILE", count_ - kMaxListed));
+          translated_plural(count_ - kMaxListed, "and {} more warning; to show all: config-center lint FILE",
+                            "and {} more warnings; to show all: config-center lint FILE", count_ - kMaxListed));
   }
 
  private:

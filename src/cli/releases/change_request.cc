@@ -81,7 +81,7 @@ Result<std::vector<WantedConfig>> configs_of(Session& session, const ChangeOptio
 
 Result<> open_change(Session& session, const ChangeOptions& options) {
   if (options.keys.empty() && options.deleted.empty())
-    return wrong_usage(translated("give the drafts to publish, or configs to delete with --delete"));
+    return wrong_usage(translated("specify the drafts to publish, or configs to delete with --delete"));
   contract::NewChangeRequest wanted{.title = options.title, .description = options.description.value_or("")};
   TRY(wanted.configs, configs_of(session, options));
   wanted.reviewers = options.reviewers;
@@ -97,14 +97,14 @@ std::string removed_approvals(const ChangeRequest& before, const ChangeRequest& 
     if (std::ranges::count(after.approvals, user) == 0) removed.push_back(user);
   }
   if (removed.empty()) return "";
-  return translated_plural(removed.size(), "removed the approval of {}, because the contents have changed\n",
-                           "removed the approvals of {}, because the contents have changed\n", list_text(removed));
+  return translated_plural(removed.size(), "removed the approval of {}, because the content changed\n",
+                           "removed the approvals of {}, because the content changed\n", list_text(removed));
 }
 
 // "" if it was not scheduled, or still is.
 std::string cancelled_schedule(const ChangeRequest& before, const ChangeRequest& after) {
   if (!before.due || after.due) return "";
-  return translated("cancelled the publish that was scheduled for {}, because the contents have changed\n",
+  return translated("canceled the publish that was scheduled for {}, because the content changed\n",
                     time_text(*before.due));
 }
 
@@ -158,7 +158,7 @@ Result<> check_request_author(Session& session, const std::string& author) {
 
 Result<> list_changes(Session& session, const ChangeOptions& options) {
   TRY(const Where where, parse_where(options.where));
-  if (!where.cluster.empty()) return wrong_usage(translated("give an environment, or environment/application"));
+  if (!where.cluster.empty()) return wrong_usage(translated("specify an environment, or environment/application"));
   const ChangeRequestFilter filter{.environment = where.environment,
                                    .application = where.application,
                                    .author = options.author,
@@ -187,20 +187,20 @@ std::string changes_besides_text(const ShownConfig& config) {
   for (const std::string& name : config.abandons)
     text += translated("{}: abandons the gray release {}\n", key, name);
   if (!config.published_format) {
-    text += translated("{}: new config in the format {}\n", key, format);
+    text += translated("{}: new config in {} format\n", key, format);
   } else if (config.published_format != config.format) {
     text += translated("{}: the format changes from {} to {}\n", key, to_string(*config.published_format), format);
   }
   if (!config.secret || config.secret == config.published_secret) return text;
   return text + (*config.secret ? translated("{}: becomes secret\n", key)
-                                : translated("{}: stops being secret; all readers will see its content\n", key));
+                                : translated("{}: will no longer be secret; all readers will see its content\n", key));
 }
 
 // An auditor gets no content of any config. Whether that of a closed request was secret is not known.
 std::string masked_config_text(const ShownConfig& config) {
   const std::string key = config.key.to_string();
   if (config.secret.value_or(false) || config.published_secret.value_or(false)) return hidden_diff(key);
-  return translated("{}: you may not see its content\n", key);
+  return translated("{}: you do not have permission to see its content\n", key);
 }
 
 std::string config_text(const ShownConfig& config) {
@@ -219,7 +219,7 @@ std::string config_text(const ShownConfig& config) {
   const std::string others = changes_besides_text(config);
   text += others;
   if (config.masked) return text + masked_config_text(config);
-  if (!config.diff) return text + translated("{}: the contents are no longer kept\n", key);
+  if (!config.diff) return text + translated("{}: the content is no longer kept\n", key);
   if (!config.diff->empty()) return text + printed_diff(*config.diff);
   return others.empty() ? text + translated("{}: no difference\n", key) : text;
 }
@@ -267,8 +267,8 @@ std::string parts_text(const ChangeRequestWithContent& shown) {
   const std::size_t others = shown.request.other_configs;
   std::string text;
   if (others != 0) {
-    text += translated_plural(others, "it also has {} config that you may not read\n",
-                              "it also has {} configs that you may not read\n", others);
+    text += translated_plural(others, "it also has {} config that you cannot read\n",
+                              "it also has {} configs that you cannot read\n", others);
   }
   if (shown.request.status != "open") return text;
   std::vector<std::string> waiting;
@@ -276,7 +276,7 @@ std::string parts_text(const ChangeRequestWithContent& shown) {
     if (config.approvals.size() < config.approvals_needed) waiting.push_back(config.key.to_string());
   }
   if (waiting.empty() && !is_approved(shown.request)) {
-    text += translated("your part has its approvals; the request waits for those of the other configs\n");
+    text += translated("your part is approved; the other configs are still waiting for approval\n");
   } else if (!waiting.empty() && waiting.size() < shown.configs.size()) {
     text += translated("waiting for approvals: {}\n", list_text(waiting));
   }
@@ -336,7 +336,7 @@ std::string next_command(const ChangeRequestWithContent& shown) {
     return config.approvals.size() < config.approvals_needed;
   };
   if (request.other_configs != 0 && std::ranges::none_of(shown.configs, needs_approval))
-    return translated("a user or pipeline with the permission for all its configs publishes it");
+    return translated("it must be published by a user or pipeline with permission for all its configs");
   // With --if-match, it would also approve parts for which the user gets a role until then.
   if (request.other_configs != 0)
     return translated("to approve your part: config-center change approve {}", request.number);
@@ -372,8 +372,8 @@ Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions&
   if (options.if_match) return *options.if_match;
   if (!input_is_terminal()) {
     return wrong_usage(
-        translated("the revision of the reviewed contents is missing: give it with --if-match REVISION. It is in "
-                   "config-center change show {} -o json",
+        translated("specify the revision that you reviewed with --if-match REVISION. To find it: config-center change "
+                   "show {} -o json",
                    options.number));
   }
   TRY(const auto shown, session.call(contract::kReadChangeRequest, {options.number}));
@@ -436,7 +436,7 @@ Result<std::uint64_t> revision_to_publish(Session& session, const ChangeOptions&
 Result<> start_gray(Session& session, const ChangeOptions& options, const contract::PublishChangeRequest& wanted) {
   TRY(const auto request, session.call(contract::kPublishChangeRequestLater, wanted));
   if (request.selects_no_instance) warn_of_no_instance(session, options.gray);
-  session.add_notice(translated("to publish it for all instances: config-center change publish {}", options.number));
+  session.add_notice(translated("to publish it to all instances: config-center change publish {}", options.number));
   return session.print(request.json, [&] {
     return translated("started the gray release {} of {}\n", options.gray, summary_of(request));
   });
@@ -505,18 +505,18 @@ void add_contents(CLI::App& command, ChangeOptions& options) {
       ->type_name("FORMAT");
   command.add_flag("--secret", options.secret, "With --file: make the config secret");
   add_empty(command, options.empty);
-  command.add_flag("--force", options.force, "Even if a pipeline undoes what people did");
+  command.add_flag("--force", options.force, "Let a pipeline overwrite manual changes");
 }
 
 void add_reviewer_option(CLI::App& command, ChangeOptions& options) {
-  command.add_option("-r,--reviewer", options.reviewers, "Ask this user for a review; may be repeated")
+  command.add_option("-r,--reviewer", options.reviewers, "Request a review from this user; may be repeated")
       ->allow_extra_args(false)
       ->type_name("USER");
 }
 
 CLI::App* add_numbered(CLI::App& group, const std::string& name, const std::string& meaning, ChangeOptions& options) {
   CLI::App* command = add_command(group, name, meaning);
-  command->add_option("number", options.number, "Number of the change request")
+  command->add_option("number", options.number, "Change request number")
       ->required()
       ->check(positive())
       ->type_name("NUMBER");
@@ -524,12 +524,12 @@ CLI::App* add_numbered(CLI::App& group, const std::string& name, const std::stri
 }
 
 void add_reviews(CLI::App& group, Session& session, const std::shared_ptr<ChangeOptions>& options) {
-  constexpr auto kSeen = "Revision of the reviewed contents, from change show";
+  constexpr auto kSeen = "Revision that you reviewed, from change show";
   CLI::App* command = add_numbered(group, "comment", "Comment on a change request, or on a line of a config", *options);
-  command->add_option("text", options->text, "Text of the comment")->required()->type_name("TEXT");
+  command->add_option("text", options->text, "Comment text")->required()->type_name("TEXT");
   command->add_option("--on", options->on, "Config in the change request, and a line of its new content")
       ->type_name("CONFIG[:LINE]");
-  command->add_option("--reply-to", options->thread, "Number of a comment, from change show")
+  command->add_option("--reply-to", options->thread, "Comment number, from change show")
       ->check(positive())
       ->excludes("--on")
       ->type_name("COMMENT");
@@ -541,31 +541,31 @@ void add_reviews(CLI::App& group, Session& session, const std::shared_ptr<Change
   on_run(*command, session, [&session, options] { return review(session, *options, "comment"); });
 
   command = add_numbered(group, "resolve", "Mark a comment and its replies as resolved", *options);
-  command->add_option("comment", options->thread, "Number of a comment, from change show")
+  command->add_option("comment", options->thread, "Comment number, from change show")
       ->required()
       ->check(positive())
       ->type_name("COMMENT");
-  command->add_flag("--undo", options->undo, "Mark them as not resolved");
+  command->add_flag("--undo", options->undo, "Mark them as unresolved");
   command->footer(examples({"config-center change resolve 12 3"}));
   on_run(*command, session,
          [&session, options] { return review(session, *options, options->undo ? "unresolve" : "resolve"); });
 
-  command = add_numbered(group, "approve", "Approve the contents of another user's change request", *options);
+  command = add_numbered(group, "approve", "Approve another user's change request", *options);
   command->add_option("-m,--message", options->text, "A comment")->type_name("TEXT");
   add_if_match(*command, options->if_match, kSeen);
   command->footer(examples({
-      "config-center change approve 12                  shows the contents, and asks",
-      "config-center change approve 12 --if-match 57    approves the contents of this revision",
+      "config-center change approve 12                  shows the changes and asks for confirmation",
+      "config-center change approve 12 --if-match 57    approves exactly this revision",
   }));
   on_run(*command, session, [&session, options] { return review(session, *options, "approve"); });
 
-  command = add_numbered(group, "send-back", "Ask the author for changes; revokes the approvals", *options);
-  command->add_option("-m,--message", options->text, "Required changes")->required()->type_name("TEXT");
+  command = add_numbered(group, "send-back", "Request changes from the author; dismisses existing approvals", *options);
+  command->add_option("-m,--message", options->text, "What needs to change")->required()->type_name("TEXT");
   command->footer(examples({"config-center change send-back 12 -m \"the port is taken\""}));
   on_run(*command, session, [&session, options] { return review(session, *options, "send_back"); });
 
   command = add_numbered(group, "withdraw", "Close a change request without publishing; drafts are kept", *options);
-  command->add_option("-m,--message", options->text, "Why")->type_name("TEXT");
+  command->add_option("-m,--message", options->text, "Reason for withdrawing")->type_name("TEXT");
   add_yes(*command, session);
   command->footer(examples({"config-center change withdraw 12 --yes"}));
   on_run(*command, session, [&session, options] { return withdraw(session, *options); });
@@ -576,7 +576,7 @@ void add_reviews(CLI::App& group, Session& session, const std::shared_ptr<Change
 void add_change(CLI::App& root, Session& session) {
   auto options = std::make_shared<ChangeOptions>();
   CLI::App* group =
-      add_command(root, "change", "Review changes of configs, and publish them together")->require_subcommand(1);
+      add_command(root, "change", "Review config changes and publish them together")->require_subcommand(1);
   group->footer(examples({
       "config-center draft save prod/shop/default/application.yaml --file application.yaml",
       "config-center change open prod/shop/default/application.yaml --title \"Raise pool size\"",
@@ -587,7 +587,8 @@ void add_change(CLI::App& root, Session& session) {
   add_contents(*command, *options);
   add_reviewer_option(*command, *options);
   command->add_option("-t,--title", options->title, "Title of the change request")->required()->type_name("TITLE");
-  command->add_option("-d,--description", options->description, "Reasons, and notes for reviewers")->type_name("TEXT");
+  command->add_option("-d,--description", options->description, "Why the change is needed, and notes for reviewers")
+      ->type_name("TEXT");
   command->footer(examples({
       "config-center change open prod/shop/default/application.yaml --title \"Raise pool size\"",
       "config-center change open 'prod/shop/*/*' --delete prod/shop/default/old.yaml -t \"Release 2.1\"",
@@ -595,14 +596,13 @@ void add_change(CLI::App& root, Session& session) {
   }));
   on_run(*command, session, [&session, options] { return open_change(session, *options); });
 
-  command = add_command(*group, "list", "List change requests, the newest first");
+  command = add_command(*group, "list", "List change requests, newest first");
   command->add_option("where", options->where, "environment[/application]; default: all")->type_name("WHERE");
-  command->add_option("--status", options->status, "State of the change requests; default: open and sent-back ones")
+  command->add_option("--status", options->status, "Filter by status; default: open and sent back")
       ->check(one_of({"open", "sent-back", "published", "withdrawn", "all"}))
       ->type_name("STATUS");
   command->add_option("--author", options->author, "Only those opened by this user")->type_name("USER");
-  command->add_flag("--waiting", options->waiting,
-                    "Only those that wait for your review, or that were sent back to you");
+  command->add_flag("--waiting", options->waiting, "Only those awaiting your review or sent back to you");
   add_page_options(*command, options->page);
   command->footer(examples({"config-center change list", "config-center change list --waiting",
                             "config-center change list prod/shop --status all"}));
@@ -619,15 +619,15 @@ void add_change(CLI::App& root, Session& session) {
       ->allow_extra_args(false)
       ->type_name("CONFIG");
   command->add_option("-t,--title", options->title, "Title of the change request")->type_name("TITLE");
-  command->add_option("-d,--description", options->description, "Reasons, and notes for reviewers")->type_name("TEXT");
+  command->add_option("-d,--description", options->description, "Why the change is needed, and notes for reviewers")
+      ->type_name("TEXT");
   add_reviewer_option(*command, *options);
-  command
-      ->add_option("--without-reviewer", options->without_reviewers, "Do not ask this user any more; may be repeated")
+  command->add_option("--without-reviewer", options->without_reviewers, "Remove this reviewer; may be repeated")
       ->allow_extra_args(false)
       ->type_name("USER");
-  add_if_match(*command, options->if_match, "Only if the contents still have this revision");
+  add_if_match(*command, options->if_match, "Only if the content is still at this revision");
   command->footer(examples({
-      "config-center change update 12 prod/shop/default/application.yaml     takes the draft as it is now",
+      "config-center change update 12 prod/shop/default/application.yaml     picks up the latest draft",
       "config-center change update 12 --without prod/shop/default/log.yaml   leaves this config as it is published",
       "config-center change update 12                                        asks for another review",
   }));
@@ -636,7 +636,7 @@ void add_change(CLI::App& root, Session& session) {
   add_reviews(*group, session, options);
 
   command = add_numbered(*group, "publish", "Publish all changes in one revision, now or at a given time", *options);
-  command->add_option("--at", options->at, "Time, or a duration after now: 2026-12-24T22:00 (local), 2h")
+  command->add_option("--at", options->at, "Time, or a duration from now: 2026-12-24T22:00 (local), 2h")
       ->type_name("TIME");
   command->add_flag("--unschedule", options->unschedule, "Cancel the scheduled publish")->excludes("--at");
   command
@@ -647,7 +647,7 @@ void add_change(CLI::App& root, Session& session) {
       ->type_name("NAME");
   add_targeting(*command, options->targeting);
   command->add_option("-m,--message", options->text, "Message for the history; default: the title")->type_name("TEXT");
-  add_if_match(*command, options->if_match, "Only if the contents still have this revision");
+  add_if_match(*command, options->if_match, "Only if the content is still at this revision");
   add_no_wait(*command, session);
   add_emergency(*command, session);
   add_yes(*command, session);

@@ -38,7 +38,7 @@ CLI::Option* add_change_request(CLI::App& command, ChangeRequestOption& option) 
                                          "open one")
                              ->type_name("TITLE");
   if (CLI::Option* emergency = command.get_option_no_throw("--emergency")) request->excludes(emergency);
-  command.add_option("--reviewer", option.reviewers, "Ask this user for a review; may be repeated")
+  command.add_option("--reviewer", option.reviewers, "Request a review from this user; may be repeated")
       ->allow_extra_args(false)
       ->needs(request)
       ->type_name("USER");

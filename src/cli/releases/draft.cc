@@ -77,7 +77,7 @@ Result<> save(Session& session, const DraftOptions& options) {
                                                        .precondition = {etag_of(options.if_match), {}}})));
   if (draft.problem)
     session.notice =
-        translated("warning: the draft cannot be published in this state: {}", translated_error(draft.problem->error));
+        translated("warning: the draft cannot be published as is: {}", translated_error(draft.problem->error));
   print_warnings(session, draft.key, draft.warnings);
   return session.print(draft.json, [&] {
     const std::string saved = draft.base_version == 0
@@ -222,19 +222,20 @@ void add_draft(CLI::App& root, Session& session) {
   }));
 
   CLI::App* command = add_with_key(*group, "save", "Save the draft of a config", *options);
-  command->add_option("-f,--file", options->file, "File with the content; - is standard input")
+  command->add_option("-f,--file", options->file, "File to read the content from; - for standard input")
       ->required()
       ->type_name("FILE");
-  command->add_option("--format", options->format, "Format; default: that of the config, or from its name")
+  command
+      ->add_option("--format", options->format,
+                   "Format; default: the config's current format, or inferred from its name")
       ->check(one_of(format_names()))
       ->type_name("FORMAT");
-  add_if_match(*command, options->if_match, "Only if the draft still has this revision");
+  add_if_match(*command, options->if_match, "Only if the draft is still at this revision");
   command
-      ->add_option("--base-release", options->base_version,
-                   "Release on which the content is based; default: the latest")
+      ->add_option("--base-release", options->base_version, "Release that the content is based on; default: the latest")
       ->check(whole_number())
       ->type_name("RELEASE");
-  command->add_flag("--force", options->force, "Also replace another user's draft");
+  command->add_flag("--force", options->force, "Overwrite the draft even if it belongs to another user");
   add_empty(*command, options->empty);
   add_yes(*command, session);
   add_dry_run(*command, session);
@@ -250,15 +251,15 @@ void add_draft(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return show_draft(session, *options); });
 
   command = add_with_key(*group, "discard", "Discard a draft", *options);
-  add_if_match(*command, options->if_match, "Only if the draft still has this revision");
-  command->add_flag("--force", options->force, "Also another user's draft");
+  add_if_match(*command, options->if_match, "Only if the draft is still at this revision");
+  command->add_flag("--force", options->force, "Discard the draft even if it belongs to another user");
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center draft discard dev/shop/default/application.yaml --yes"}));
   on_run(*command, session, [&session, options] { return discard(session, *options); });
 
   command = add_command(*group, "list", "List drafts");
-  command->add_option("where", options->where, "environment[/application[/cluster[/prefix of the name]]]; default: all")
+  command->add_option("where", options->where, "environment[/application[/cluster[/name prefix]]]; default: all")
       ->type_name("WHERE");
   add_page_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
@@ -269,13 +270,14 @@ void add_draft(CLI::App& root, Session& session) {
   command->add_option("config", options->keys, "environment/application/cluster/name; or a pattern: 'dev/shop/*/*'")
       ->required()
       ->type_name("CONFIG");
-  command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
-  add_if_match(*command, options->if_match, "Only if the config still has this revision");
-  command->add_option("--draft-revision", options->draft_revision, "Only if the draft still has this revision")
+  command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
+      ->type_name("TEXT");
+  add_if_match(*command, options->if_match, "Only if the config is still at this revision");
+  command->add_option("--draft-revision", options->draft_revision, "Only if the draft is still at this revision")
       ->type_name("REVISION");
-  command->add_flag("--force", options->force,
-                    "Publish even if a newer release exists than the one on which the draft is based, or if a "
-                    "pipeline undoes what people did");
+  command->add_flag(
+      "--force", options->force,
+      "Publish even if the draft is based on an older release, or a pipeline would overwrite manual changes");
   add_no_wait(*command, session);
   add_emergency(*command, session);
   add_change_request(*command, options->change_request);

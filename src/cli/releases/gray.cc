@@ -73,11 +73,11 @@ std::string audience(const GrayRule& rule) {
   return list_text(all);
 }
 
-// "20 % of all instances, and shop-3"
+// "20% of all instances, and shop-3"
 std::string reach_of(const ShownGrayRelease& gray) {
   const GrayRule& rule = gray.rule;
   const std::string of = rule.has_audience() ? audience(rule) : translated("all instances");
-  const std::string share = translated("{} % of {}", percent_text(rule.share()), of);
+  const std::string share = translated("{}% of {}", percent_text(rule.share()), of);
   if (rule.members.empty()) return rule.slots.empty() ? translated("no instance yet") : share;
   return rule.slots.empty() ? list_text(rule.members) : translated("{}, and {}", share, list_text(rule.members));
 }
@@ -88,7 +88,7 @@ std::string next_of(const ShownGrayRelease& gray) {
   if (!gray.shown_steps || gray.shown_steps->due == Wall{}) return "";
   const contract::StepPlan& plan = gray.shown_steps->plan;
   const std::string due = time_text(gray.shown_steps->due);
-  const std::string next = !plan.percents.empty() ? translated("{} % at {}", percent_text(plan.percents[0].slots), due)
+  const std::string next = !plan.percents.empty() ? translated("{}% at {}", percent_text(plan.percents[0].slots), due)
                            : plan.then_promote    ? translated("promoted at {}", due)
                                                   : translated("guarded until {}", due);
   return gray.watched ? next : translated("{} (not watched)", next);
@@ -97,7 +97,7 @@ std::string next_of(const ShownGrayRelease& gray) {
 std::string gray_text(const ShownGrayRelease& gray, bool starts) {
   const bool is_choosing = starts && gray.rule.slots.empty() && gray.rule.members.empty() && gray.shown_steps;
   const std::string reach =
-      is_choosing ? translated("first for {} of its instances", gray.shown_steps->plan.instances) : reach_of(gray);
+      is_choosing ? translated("starting with {} of its instances", gray.shown_steps->plan.instances) : reach_of(gray);
   const std::string next = next_of(gray);
   return (starts ? translated("started {} of {}: {}, revision {}", gray.name, gray.key, reach, gray.revision)
                  : translated("changed {} of {}: {}, revision {}", gray.name, gray.key, reach, gray.revision)) +
@@ -108,7 +108,7 @@ std::string gray_text(const ShownGrayRelease& gray, bool starts) {
 void note_other_configs(Session& session, const std::vector<std::string>& keys) {
   if (keys.empty()) return;
   session.add_notice(
-      translated("applies also to {}: gray releases of a change request change together", list_text(keys)));
+      translated("also applies to {}: gray releases of a change request change together", list_text(keys)));
 }
 
 // For a dry run, whose response is empty.
@@ -156,10 +156,10 @@ Result<> propose_gray(Session& session, const GrayOptions& options, const Config
   TRYV(propose(session, options.change_request, options.message, {config}));
   TRY(const auto request, find_own_request(session, key.environment, options.change_request.title));
   if (!request) return {};
-  session.add_notice(translated(
-      "the change request has only the content. After its approval, select the instances with: config-center change "
-      "publish {} --gray {} --percent N",
-      request->number, options.name));
+  session.add_notice(
+      translated("the change request has only the content. Once it is approved, select the instances with: "
+                 "config-center change publish {} --gray {} --percent N",
+                 request->number, options.name));
   return {};
 }
 
@@ -249,14 +249,14 @@ Result<> abandon_gray(Session& session, const GrayOptions& options) {
 // Options of both `start` and `change`.
 void add_rule_options(CLI::App& command, GrayOptions& options) {
   add_targeting(command, options.targeting);
-  command.add_option("--format", options.format, "Format of the content; default: that of the config")
+  command.add_option("--format", options.format, "Content format; default: the config's current format")
       ->check(one_of(format_names()))
       ->type_name("FORMAT");
-  command.add_option("-m,--message", options.message, "Reason, for the history")->type_name("TEXT");
+  command.add_option("-m,--message", options.message, "Reason for the change, recorded in the history")
+      ->type_name("TEXT");
   add_empty(command, options.empty);
-  command.add_flag(
-      "--force", options.force,
-      "Also accept values in plain text that were encrypted before, or a pipeline that undoes what people did");
+  command.add_flag("--force", options.force,
+                   "Allow previously encrypted values in plain text, and let a pipeline overwrite manual changes");
 }
 
 CLI::App* add_with_name(CLI::App& group, const std::string& name, const std::string& meaning, GrayOptions& options) {
@@ -280,12 +280,12 @@ void add_gray(CLI::App& root, Session& session) {
       "config-center gray abandon prod/shop/default/application.yaml canary",
   }));
 
-  CLI::App* command = add_command(*group, "start", "Publish other content to some instances");
+  CLI::App* command = add_command(*group, "start", "Start a gray release: publish new content to some instances");
   command->add_option("config", options->key, "environment/application/cluster/name")->required()->type_name("CONFIG");
   command->add_option("--name", options->name, "Name of the gray release, such as canary")
       ->required()
       ->type_name("NAME");
-  command->add_option("-f,--file", options->file, "File with the content; - is standard input")
+  command->add_option("-f,--file", options->file, "File to read the content from; - for standard input")
       ->required()
       ->type_name("FILE");
   add_rule_options(*command, *options);
@@ -303,7 +303,7 @@ void add_gray(CLI::App& root, Session& session) {
   }));
   on_run(*command, session, [&session, options] { return change_gray(session, *options, true); });
 
-  command = add_command(*group, "list", "List gray releases, with the number of their instances");
+  command = add_command(*group, "list", "List gray releases and their instance counts");
   command->add_option("where", options->where, "Config, or environment[/application[/cluster]]; default: all")
       ->type_name("PLACE");
   command->footer(examples({
@@ -312,14 +312,14 @@ void add_gray(CLI::App& root, Session& session) {
   }));
   on_run(*command, session, [&session, options] { return list_gray(session, *options); });
 
-  command = add_with_name(*group, "change", "Change the instances or the content of a gray release", *options);
-  command->add_option("-f,--file", options->file, "File with the new content; - is standard input")->type_name("FILE");
+  command = add_with_name(*group, "change", "Change a gray release's target instances or content", *options);
+  command->add_option("-f,--file", options->file, "File with the new content; - for standard input")->type_name("FILE");
   add_rule_options(*command, *options);
-  command->add_flag("--for-all", options->for_all, "Remove the restriction to labels, addresses and instances");
+  command->add_flag("--for-all", options->for_all, "Stop targeting specific labels, addresses and instances");
   command->add_flag("--no-steps", options->no_steps, "Stop the automatic steps");
   CLI::Option* hold = command->add_flag("--hold", options->hold, "Pause the steps until --resume");
-  command->add_flag("--resume", options->resume, "Continue the steps")->excludes(hold);
-  add_if_match(*command, options->if_match, "Only if the gray release still has this revision");
+  command->add_flag("--resume", options->resume, "Resume the steps")->excludes(hold);
+  add_if_match(*command, options->if_match, "Only if the gray release is still at this revision");
   add_emergency(*command, session);
   add_change_request(*command, options->change_request)->needs("--file")->excludes("--if-match", "--hold", "--resume");
   add_dry_run(*command, session);
@@ -331,9 +331,10 @@ void add_gray(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return change_gray(session, *options, false); });
 
   command =
-      add_with_name(*group, "promote", "Publish the content for all instances, and end the gray release", *options);
-  command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
-  add_if_match(*command, options->if_match, "Only if the gray release still has this revision");
+      add_with_name(*group, "promote", "Publish the content to all instances, and end the gray release", *options);
+  command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
+      ->type_name("TEXT");
+  add_if_match(*command, options->if_match, "Only if the gray release is still at this revision");
   add_emergency(*command, session);
   add_change_request(*command, options->change_request)->excludes("--if-match");
   add_dry_run(*command, session);
@@ -344,7 +345,7 @@ void add_gray(CLI::App& root, Session& session) {
 
   command = add_with_name(*group, "abandon", "End the gray release: all instances get the published release", *options);
   command->add_option("-m,--message", options->message, "Reason, for the audit log")->type_name("TEXT");
-  add_if_match(*command, options->if_match, "Only if the gray release still has this revision");
+  add_if_match(*command, options->if_match, "Only if the gray release is still at this revision");
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center gray abandon prod/shop/default/application.yaml canary -m \"more errors\"",

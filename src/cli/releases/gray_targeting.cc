@@ -83,7 +83,7 @@ void add_targeting(CLI::App& command, TargetingOptions& options) {
       ->type_name("PERCENT");
   command
       .add_option("--label", options.labels,
-                  "Only instances with this label, or with another given label or address. Those of an application "
+                  "Target instances with this label; any one label or address is enough. An application's instances "
                   "have application=NAME")
       ->allow_extra_args(false)
       ->type_name("LABEL");
@@ -93,19 +93,19 @@ void add_targeting(CLI::App& command, TargetingOptions& options) {
       ->allow_extra_args(false)
       ->type_name("ADDRESS");
   command
-      .add_option("--instance", options.members, "This instance gets it, beside any percentage: its name or address")
+      .add_option("--instance", options.members,
+                  "Always include this instance, regardless of the percentage: its name or address")
       ->allow_extra_args(false)
       ->type_name("NAME");
   command
       .add_option("--steps", options.steps,
-                  "Reach more instances automatically. default is 1,10%,50%,100% with --then-promote: 1 is a number "
-                  "of instances")
+                  "Widen the rollout automatically. default means 1,10%,50%,100% with --then-promote, where 1 is an "
+                  "instance count")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("STEPS");
   command.add_option("--every", options.every, "Duration of each step; default: 1m")->type_name("DURATION");
-  command.add_flag("--then-promote", options.then_promote,
-                   "After the last step, publish the content for all instances");
+  command.add_flag("--then-promote", options.then_promote, "After the last step, publish the content to all instances");
   CLI::Option* prometheus = command
                                 .add_option("--guard-prometheus", options.prometheus,
                                             "URL of a Prometheus server that is queried before and during each step")
@@ -118,8 +118,9 @@ void add_targeting(CLI::App& command, TargetingOptions& options) {
       ->excludes(prometheus)
       ->type_name("URL");
   command
-      .add_option("--guard-token-file", options.token_file,
-                  "File with a bearer token for the guard; a password goes into its URL: https://USER:PASSWORD@HOST")
+      .add_option(
+          "--guard-token-file", options.token_file,
+          "File with a bearer token for the guard; put a password in its URL instead: https://USER:PASSWORD@HOST")
       ->type_name("FILE");
   command
       .add_option("--on-failure", options.on_failure,
@@ -148,7 +149,7 @@ Result<contract::GrayTargeting> targeting_of(const TargetingOptions& options, bo
 }
 
 void warn_of_no_instance(Session& session, const std::string& name) {
-  session.add_notice(translated("warning: {} selects none of the instances that this server knows", name));
+  session.add_notice(translated("warning: {} matches no instance known to this server", name));
 }
 
 }  // namespace cc::cli

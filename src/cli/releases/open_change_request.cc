@@ -45,8 +45,8 @@ bool is_approved(const ChangeRequest& request) {
 
 std::string too_few_approvers_text(const ConfigKey& key, std::uint32_t needed) {
   return translated(
-      "warning: too few users can approve {}, which needs {}. Ask an administrator to grant the role publisher, "
-      "and for a secret config also secrets, to a user who is not an author of the request",
+      "warning: too few users can approve {}, which needs {}. Ask an administrator to grant the publisher role (plus "
+      "secrets, for a secret config) to a user who is not an author of the request",
       key.to_string(), needed);
 }
 
@@ -163,8 +163,8 @@ Result<> check_request(Session& session, const ProposedRequest& planned) {
 Result<> print_request(Session& session, const client::Received<contract::ShownChangeRequest>& request) {
   if (request.status == "sent_back") {
     session.add_notice(
-        translated("change request {0} stays sent back, because its contents are the same; to see why: "
-                   "config-center change show {0}",
+        translated("change request {0} stays sent back, because its content is unchanged; to see why: config-center "
+                   "change show {0}",
                    request.number));
   }
   if (const auto config = std::ranges::find_if(request.configs, &ProposedConfig::lacks_approvers);

@@ -121,7 +121,7 @@ Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, co
     if (result == Promoted::unchanged) {
       ++counts.unchanged;
     } else if (result == Promoted::hidden) {
-      table.add({name, translated("(secret, not promoted: requires the permission reveal)"), now, "-"});
+      table.add({name, translated("(secret, not promoted: requires the reveal permission)"), now, "-"});
     } else if (result == Promoted::target_only) {
       if (prune) ++counts.deleted;
       table.add(
@@ -135,7 +135,7 @@ Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, co
         table.add({name, promoted_key_text(key), before, after});
       }
       if (result != Promoted::keys) {
-        table.add({name, result == Promoted::created ? translated("(new)") : translated("(other text)"), now,
+        table.add({name, result == Promoted::created ? translated("(new)") : translated("(different text)"), now,
                    translated("release {} of {}", cell(config.from_version), config.from.environment)});
       }
     }
@@ -264,7 +264,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
     print_warnings(session, config.key.to_string(), config.warnings);
     warn_of_later_changes(session, config);
     if (config.problem) {
-      session.add_notice(translated("warning: {} cannot be published in this state: {}", config.key.to_string(),
+      session.add_notice(translated("warning: {} cannot be published as is: {}", config.key.to_string(),
                                     translated_error(config.problem->error)));
     }
   }
@@ -362,11 +362,9 @@ void add_promote(CLI::App& root, Session& session) {
   command->add_option("--config", options->configs, "Only configs with this name; may be repeated")
       ->allow_extra_args(false)
       ->type_name("NAME");
-  command
-      ->add_option("--key", options->keys,
-                   "Only these keys of the configs: server.port, or 'pool.*' for all keys below it")
+  command->add_option("--key", options->keys, "Only these keys: server.port, or 'pool.*' for all keys under it")
       ->type_name("KEY...");
-  command->add_option("--take", options->take, "Promote this key although it is environment-specific; may be repeated")
+  command->add_option("--take", options->take, "Promote this key even if it is environment-specific; may be repeated")
       ->allow_extra_args(false)
       ->type_name("KEY");
   command->add_option("--keep", options->keep, "Leave this key as it is in the target; may be repeated")
@@ -379,7 +377,7 @@ void add_promote(CLI::App& root, Session& session) {
       ->allow_extra_args(false)
       ->type_name("KEY");
   command->add_flag("--force", options->force, "Replace drafts of other users, and your own outdated ones");
-  command->add_flag("--diff", options->diff, "Also show the differences of the texts");
+  command->add_flag("--diff", options->diff, "Also show a text diff");
   CLI::Option* request = add_change_request(*command, options->change_request);
   command->add_flag("--prune", options->prune, "In the change request: delete configs that exist only in the target")
       ->needs(request)

@@ -37,7 +37,7 @@ std::string common_prefix_of(const RolloutStatus& rollout) {
   return common;
 }
 
-// "10 %: 3 running, 1 applied". Empty if it is not known.
+// "10%: 3 running, 1 applied". Empty if it is not known.
 std::string rollout_progress(Session& session, const RolloutStatus& rollout) {
   const auto found = session.call(contract::kListGrayReleases, {.prefix = common_prefix_of(rollout)});
   if (!found) return "";
@@ -54,7 +54,7 @@ std::string rollout_progress(Session& session, const RolloutStatus& rollout) {
   const std::set<NodeId> missing(any->missing_nodes.begin(), any->missing_nodes.end());
   if (any->rule.share() == 0 && any->rule.members.empty()) return missing.empty() ? "" : missing_nodes_text(missing);
   const std::string step = any->rule.share() == 0 ? translated("first on {}", visible(list_text(any->rule.members)))
-                                                  : percent_text(any->rule.share()) + " %";
+                                                  : percent_text(any->rule.share()) + "%";
   const std::string text = states.total() == 0 ? step : fmt::format("{}: {}", step, states_text(states));
   if (!missing.empty()) return fmt::format("{}; {}", text, missing_nodes_text(missing));
   return is_watched ? text : translated("{} (not watched)", text);
@@ -96,7 +96,7 @@ Error stop_of_rollout(Session& session, const RolloutStatus& rollout) {
 }
 
 std::string rollout_goes_on(const RolloutStatus& rollout) {
-  return translated("{} may go on without this command; to follow it: config-center gray list {}", rollout.name,
+  return translated("{} may continue in the background; to follow it: config-center gray list {}", rollout.name,
                     rollout.configs.front().key);
 }
 
@@ -116,7 +116,7 @@ Result<client::Received<RolloutStatus>> read_rollout_status(Session& session, co
 }  // namespace
 
 void add_no_wait(CLI::App& command, Session& session) {
-  command.add_flag("--no-wait", session.no_wait, "If the environment requires steps: do not wait for the rollout");
+  command.add_flag("--no-wait", session.no_wait, "Do not wait for the rollout in an environment that requires steps");
 }
 
 Result<> await_rollout(Session& session, RolloutStatus& rollout) {
@@ -134,7 +134,7 @@ Result<> await_rollout(Session& session, RolloutStatus& rollout) {
     if (!now) {
       if (!is_outage_in_rollout(now.error()) || mono_now() - answered > kLongestOutageInRollout)
         return fail(std::move(now).error().with_advice("\n" + rollout_goes_on(rollout)));
-      show(translated("no server answers; trying again"));
+      show(translated("no server is responding; retrying"));
       continue;
     }
     answered = mono_now();
@@ -167,10 +167,10 @@ std::string rolling_out_text(const RolloutStatus& rollout) {
 void tell_at_once(const std::string& key, const std::string& at_once) {
   if (at_once.empty()) return;
   fmt::print(stderr, "{}\n",
-             at_once == "new" ? translated("{} was published at once, because it is new", key)
+             at_once == "new" ? translated("{} was published immediately because it is new", key)
              : at_once == "no_instances"
-                 ? translated("{} was changed at once, because it has no instances", key)
-                 : translated("{} was published at once, because its content is the same", key));
+                 ? translated("{} was changed immediately because it has no instances", key)
+                 : translated("{} was published immediately because its content is the same", key));
 }
 
 }  // namespace cc::cli

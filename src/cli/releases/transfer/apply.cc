@@ -83,7 +83,7 @@ Tree in_folder(const std::string& folder, Tree tree) {
 }
 
 void tell_what_was_read(const Tree& tree) {
-  if (!tree.exported_by.empty()) fmt::print(stderr, "{}", translated("detected an export of {}\n", tree.exported_by));
+  if (!tree.exported_by.empty()) fmt::print(stderr, "{}", translated("detected an export from {}\n", tree.exported_by));
   for (const std::string& each : tree.left_out)
     fmt::print(stderr, "{}\n", translated("left out, {}", each));
 }
@@ -142,22 +142,22 @@ void tell_of_plain_secrets(const contract::Imported& outcome, const std::string&
 // Names the configs that were not imported as they are.
 void tell_exceptions(const contract::Imported& outcome) {
   for (const std::string& key : outcome.as_text)
-    fmt::print(stderr, "{}", translated("imported as text, because they are JSON with comments: {}\n", visible(key)));
+    fmt::print(stderr, "{}", translated("JSON with comments is treated as text: {}\n", visible(key)));
   if (!outcome.other_sources.empty()) {
     fmt::print(stderr, "{}\n",
-               translated("this environment also has configs from {}: the clients of each get those of all",
+               translated("this environment also has configs from {}: clients get the configs from all sources",
                           visible(list_text(outcome.other_sources))));
   }
   if (outcome.history_left_out > 0) {
     fmt::print(stderr, "{}\n",
-               translated("earlier releases that were not imported: {}. They are too large, or you do not administer "
+               translated("earlier releases that cannot be imported: {}. They are too large, or you do not administer "
                           "their application",
                           outcome.history_left_out));
   }
   if (!outcome.kept) return;
   for (const std::string& key : *outcome.kept)
     fmt::print(stderr, "{}",
-               translated("not imported, because changed here since the last import: {}\n", visible(key)));
+               translated("not imported because it was changed here since the last import: {}\n", visible(key)));
 }
 
 void warn_of_imported(Session& session, const contract::Imported& outcome) {
@@ -226,7 +226,8 @@ Result<> print_verified(Session& session, ImportOutcome outcome, const ImportOpt
   if (!verification)
     return fail(std::move(verification).error().with_context(translated("imported, but not verified")));
   if (verification->equal) return {};
-  return fail(Code::conflict, translated("imported, but applications may notice the move: see the differences"));
+  return fail(Code::conflict,
+              translated("imported, but applications may be affected by the migration: see the differences"));
 }
 
 // Without configs that are encrypted in the other product.
@@ -276,13 +277,13 @@ Result<> find_removed(Session& session, const ImportOptions& options, const Wher
 Result<> check_options(Session& session, const ImportOptions& options, const Where& where) {
   const bool foreign = !options.source.kind.empty();
   if (!foreign && is_server_url(options.from))
-    return wrong_usage(translated("give the product of this server: --from apollo, consul, nacos or spring"));
+    return wrong_usage(translated("specify which product this server runs: --from apollo, consul, nacos or spring"));
   if (foreign && options.prune) return wrong_usage(translated("--prune cannot be used with --from"));
-  if (options.from.empty()) return wrong_usage(translated("give the source: a folder, a file that ends in .zip, or -"));
+  if (options.from.empty()) return wrong_usage(translated("specify the source: a folder, a .zip file, or -"));
   if (options.by_application && !where.application.empty())
     return wrong_usage(translated("--by-application requires a whole environment"));
   if (options.prune && (options.drafts || options.by_application || !options.selection.include.empty()))
-    return wrong_usage(translated("--prune cannot be used with --draft, --include and --by-application"));
+    return wrong_usage(translated("--prune cannot be used with --draft, --include or --by-application"));
   if (options.verify) TRYV(check_verifiable(options.source, options.from));
   if (session.dry_run) TRYV(session.call(contract::kReadEnvironment, {where.environment}));
   return {};
@@ -323,9 +324,8 @@ void tell_not_noted(Session& session, const Result<>& noted) {
 // Opens or updates a change request instead of publishing.
 Result<> propose_import(Session& session, const ImportOptions& options, const ProposedRequest& request,
                         const contract::Imported& outcome) {
-  TRYV(
-      put_request(session, request,
-                  translated("{} is already equal to {}; no change request is needed\n", options.where, options.from)));
+  TRYV(put_request(session, request,
+                   translated("{} already matches {}; no change request is needed\n", options.where, options.from)));
   if (options.source.kind.empty()) tell_not_noted(session, note_proposal(options.from, options.where, outcome));
   return {};
 }
@@ -359,7 +359,7 @@ Result<> import_configs(Session& session, ImportOptions options) {
   if (tree.entries.empty()) return fail(Code::not_found, translated("there is nothing to import in {}", options.from));
   const auto has_grays = [](const importers::Config& each) { return each.grays && !each.grays->empty(); };
   if ((options.drafts || proposes) && std::ranges::any_of(source.found.configs, has_grays))
-    session.add_notice(translated("gray releases are not imported with --draft and --change-request"));
+    session.add_notice(translated("gray releases are not imported with --draft or --change-request"));
   if (options.drafts || proposes) TRYV(check_no_new_data_keys(session, options, tree));
   if (options.drafts) return save_drafts(session, options, tree, sources);
 
@@ -444,18 +444,18 @@ void add_apply(CLI::App& root, Session& session) {
   auto options = std::make_shared<ImportOptions>();
   CLI::App* command = add_command(
       root, "apply",
-      "Publish a folder or a zip file, or import from another product: in one revision, unless steps are required");
+      "Publish a folder or zip file, or import from another product; uses one revision unless steps are required");
   command
       ->add_option("source", options->from,
-                   "Folder, file that ends in .zip, or - for a zip on standard input; also exports of Nacos and "
-                   "Apollo, and the plan of a move. With --from also the URL of a running server")
+                   "Folder, .zip file, - for a zip on standard input, Nacos or Apollo export, or migration plan. With "
+                   "--from, it can also be the URL of a running server")
       ->required()
       ->type_name("DIR|ZIP|URL|PLAN");
   command
       ->add_option("--to", options->where,
-                   "environment[/application[/cluster]]; default: the origin of the export, or the name of the folder")
+                   "environment[/application[/cluster]]; default: where it was exported from, or the folder name")
       ->type_name("WHERE");
-  command->add_option("-m,--message", options->message, "Reason, for the history, such as the commit")
+  command->add_option("-m,--message", options->message, "Reason to record in the history, such as the commit")
       ->type_name("TEXT");
   command->add_option("--include", options->selection.include, "Only files whose names match")->type_name("'*.yml'");
   command->add_flag("--hidden", options->selection.hidden, "Include hidden files; exported ones are always included");
@@ -463,17 +463,17 @@ void add_apply(CLI::App& root, Session& session) {
       ->type_name("'*.tmpl=text'");
   command->add_flag(
       "--force", options->force,
-      "Also overwrite rollbacks and changes by hand or since the export, and replace content with empty files");
-  command->add_flag(
-      "--prune", options->prune,
-      "Delete configs that are not in the folder or zip, or no longer in the server of a plan; asks for confirmation");
+      "Overwrite rollbacks, manual changes and changes since the export, and let empty files replace content");
+  command->add_flag("--prune", options->prune,
+                    "Delete configs that are not in the folder or zip, or no longer on a plan's source server; asks "
+                    "for confirmation");
   command->add_flag("--draft", options->drafts, "Save drafts instead of publishing");
   command->add_flag("--diff", options->diff,
                     "Show the differences without publishing; without --from, --dry-run shows them too");
   command->add_flag("--by-application", options->by_application,
-                    "Use one revision for each application instead of one for all, if the import is too large");
+                    "Split an import that is too large into one revision per application");
   command->add_flag("--in-parts", options->in_parts,
-                    "Divide an import that is too large into several requests, each with its own revision");
+                    "Split an import that is too large into several requests, each with its own revision");
   add_source_options(*command, options->source);
   add_no_wait(*command, session);
   add_emergency(*command, session);
@@ -484,14 +484,14 @@ void add_apply(CLI::App& root, Session& session) {
   add_dry_run(*command, session);
   command
       ->add_flag("--verify", options->verify,
-                 "Then compare what applications read from the other product and from here")
+                 "After importing, check that applications read the same from both servers")
       ->needs("--from")
       ->excludes("--draft", "--diff", "--dry-run", "--change-request", "--no-wait");
-  command->add_flag("--verify-only", options->only_verify, "Compare as --verify does, and import nothing")
+  command->add_flag("--verify-only", options->only_verify, "Compare as --verify does, without importing")
       ->excludes("--verify", "--draft", "--diff", "--dry-run", "--change-request", "--prune");
   command
       ->add_option("--plan", options->plan,
-                   "Write the plan for the move of a whole Apollo or Nacos, and change nothing")
+                   "Write a migration plan for an entire Apollo or Nacos server; changes nothing")
       ->type_name("FILE")
       ->needs("--from")
       ->excludes("--verify", "--verify-only", "--draft", "--diff", "--dry-run", "--change-request", "--prune",
@@ -500,11 +500,11 @@ void add_apply(CLI::App& root, Session& session) {
       "config-center apply ./prod --dry-run                     shows the differences",
       "config-center apply ./prod --prune --yes -m \"$(git log -1 --format=%s)\"",
       "config-center apply ./prod --prune --change-request \"Release 2.1\"",
-      "config-center apply ./configs --to dev                   files application/cluster/name",
-      "config-center apply shop.zip --to dev/shop               files cluster/name",
+      "config-center apply ./configs --to dev                   layout: application/cluster/name",
+      "config-center apply shop.zip --to dev/shop               layout: cluster/name",
       "config-center apply ./petclinic-config --to dev/petclinic/default --include '*.yml'",
       "config-center apply http://nacos:8848 --from nacos --user nacos --plan move.yaml",
-      "config-center apply move.yaml                            moves the whole server",
+      "config-center apply move.yaml                            migrates the entire server",
       "config-center apply http://apollo-config:8080 --to prod --from apollo --verify-only",
   }));
   on_run(*command, session, [&session, options] { return apply_source(session, *options); });

@@ -41,7 +41,7 @@ struct LeftOut {
     }
     if (!system.empty()) out.push_back(translated("created by an operating system: {}", names_text(system)));
     if (!links.empty()) out.push_back(translated("links to folders or outside: {}", names_text(links)));
-    if (!others.empty()) out.push_back(translated("no regular files: {}", names_text(others)));
+    if (!others.empty()) out.push_back(translated("not regular files: {}", names_text(others)));
     return out;
   }
 
@@ -127,8 +127,7 @@ Result<> check_names(std::vector<std::string> names) {
     const auto below = std::lower_bound(names.begin() + static_cast<std::ptrdiff_t>(i), names.end(), folder);
     if (below == names.end() || !below->starts_with(folder)) continue;
     return fail(Code::invalid_argument,
-                translated("a folder cannot contain both {} and {}: export to a file that ends in .zip instead",
-                           names[i], *below));
+                translated("a folder cannot contain both {} and {}: export to a .zip file instead", names[i], *below));
   }
   return {};
 }

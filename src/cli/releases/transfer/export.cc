@@ -36,7 +36,7 @@ Result<Tree> fetch(Session& session, const std::string& environment, const std::
   auto answer = session.call(std::move(request));
   if (!answer && answer.error().code == Code::exhausted && application.empty()) {
     answer = fail(std::move(answer).error().with_advice(
-        translated("\nExport it in parts, which may be of different revisions, with: --by-application")));
+        translated("\nExport it in parts, which may come from different revisions, with: --by-application")));
   }
   TRY(const http::ClientResponse zip, std::move(answer));
   Tree tree;
@@ -112,9 +112,9 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
   TRY(const Where where, parse_where(options.where));
   if (where.environment.empty() || !where.name_prefix.empty()) {
     return wrong_usage(
-        translated("give the part to export: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
+        translated("specify what to export: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
   }
-  if (options.to.empty()) return wrong_usage(translated("give the target: a folder, a file that ends in .zip, or -"));
+  if (options.to.empty()) return wrong_usage(translated("specify the target: a folder, a .zip file, or -"));
   if (options.by_application && !where.application.empty())
     return wrong_usage(translated("--by-application requires a whole environment"));
   TRY(Tree tree, options.by_application ? fetch_by_application(session, where.environment)
@@ -130,7 +130,7 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
   const std::vector<std::string> masked = masked_files(tree);
   for (const std::string& name : masked) {
     fmt::print(stderr, "{}",
-               translated("warning: {} is secret and was exported as ***: its content requires the permission reveal\n",
+               translated("warning: {} is secret and was exported as ***: its content requires the reveal permission\n",
                           escape_lines_for_terminal(name)));
   }
   if (options.to == "-") return {};
@@ -146,16 +146,16 @@ void add_export(CLI::App& root, Session& session) {
   auto options = std::make_shared<ExportOptions>();
   CLI::App* command = add_command(root, "export", "Write published configs to a folder or a zip file");
   command->add_option("where", options->where, "environment[/application[/cluster]]")->required()->type_name("WHERE");
-  command->add_option("to", options->to, "A folder, a file that ends in .zip, or - for a zip on standard output")
+  command->add_option("to", options->to, "A folder, a .zip file, or - for a zip on standard output")
       ->required()
       ->type_name("DIR|ZIP");
   command->add_flag("--by-application", options->by_application,
-                    "Export one application of the environment after the other; changes in between are possible");
+                    "Export one application at a time; the result may not be a consistent snapshot");
   command->add_flag("--force", options->force, "Also replace files that were edited since the last export");
   command->footer(examples({
-      "config-center export dev ./dev                  files application/cluster/name",
-      "config-center export dev/shop shop.zip          files cluster/name",
-      "config-center export dev/shop/default ./shop    files name",
+      "config-center export dev ./dev                  layout: application/cluster/name",
+      "config-center export dev/shop shop.zip          layout: cluster/name",
+      "config-center export dev/shop/default ./shop    layout: name",
   }));
   on_run(*command, session, [&session, options] { return export_configs(session, *options); });
 }

@@ -67,7 +67,7 @@ Result<> GrayImport::put(const ConfigKey& key, const importers::Gray& gray, bool
   const auto here = running.find(gray.name);
   const Revision now = here == running.end() ? 0 : here->second.revision;
   if (has_changed_here(mark, now)) {
-    tell_of_gray(translated("{}: the gray release {} was changed or ended here, and stays so", config, gray.name));
+    tell_of_gray(translated("{}: the gray release {} was changed or ended here, and is left as is", config, gray.name));
     return {};
   }
   if (now != 0 && here->second.comment != kImportedGrayComment)
@@ -91,7 +91,7 @@ Result<> GrayImport::put(const ConfigKey& key, const importers::Gray& gray, bool
            .targeting = {.percent = contract::Percent{kSlots}, .labels = gray.labels, .addresses = gray.addresses},
            .may_be_empty = true}));
   ++changes_;
-  tell_of_gray(translated("{}: the gray release {} runs", config, gray.name));
+  tell_of_gray(translated("{}: the gray release {} is running", config, gray.name));
   TRYV(marks_.set(mark, fmt::format("{}@{}", digest, saved.revision)));
   return marks_.store();
 }
@@ -99,13 +99,13 @@ Result<> GrayImport::put(const ConfigKey& key, const importers::Gray& gray, bool
 Result<> GrayImport::abandon(const ConfigKey& key, const GrayRelease& gray) {
   if (session_.dry_run) {
     tell_of_gray(
-        translated("{}: would abandon the gray release {}, which has ended in the old server", gray.key, gray.name));
+        translated("{}: would abandon the gray release {}, which has ended on the old server", gray.key, gray.name));
     return {};
   }
   TRYV(session_.call(contract::kAbandonGrayRelease,
                      {.gray = {key, gray.name}, .if_match = contract::expecting(gray.revision).if_match}));
   ++changes_;
-  tell_of_gray(translated("{}: abandoned the gray release {}, which has ended in the old server", gray.key, gray.name));
+  tell_of_gray(translated("{}: abandoned the gray release {}, which has ended on the old server", gray.key, gray.name));
   return {};
 }
 

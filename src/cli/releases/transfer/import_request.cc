@@ -27,7 +27,7 @@ Result<std::map<std::string, Tree>> by_application(Tree tree) {
   for (ZipEntry& each : tree.entries) {
     const std::size_t slash = each.name.find('/');
     if (slash == std::string::npos) {
-      return fail(Code::invalid_argument, translated("{} is not in the folder of an application", visible(each.name)));
+      return fail(Code::invalid_argument, translated("{} is not in an application folder", visible(each.name)));
     }
     out[each.name.substr(0, slash)].entries.push_back({each.name.substr(slash + 1), std::move(each.content)});
   }
@@ -145,12 +145,10 @@ Result<ImportOutcome> send_tree(Session& session, const ImportOptions& options, 
   if (outcome || !is_too_large(outcome.error()) || tree.entries.size() < 2) return outcome;
   if (!options.in_parts) {
     outcome = fail(std::move(outcome).error().with_advice(
-        application.empty()
-            ? translated("\nTo import it in several revisions, each complete or not at all, add --in-parts or "
-                         "--by-application; or increase server.max_body of the nodes")
-            : translated(
-                  "\nTo import it in several revisions, each complete or not at all, add --in-parts; or increase "
-                  "server.max_body of the nodes")));
+        application.empty() ? translated("\nTo import it in several revisions, each one atomic, add --in-parts or "
+                                         "--by-application; or increase server.max_body on the nodes")
+                            : translated("\nTo import it in several revisions, each one atomic, add --in-parts; or "
+                                         "increase server.max_body on the nodes")));
     return outcome;
   }
   const std::size_t files = tree.entries.size();
@@ -158,9 +156,8 @@ Result<ImportOutcome> send_tree(Session& session, const ImportOptions& options, 
   TRY(ImportOutcome all, send_tree(session, options, environment, application, std::move(tree)));
   auto second = send_tree(session, options, environment, application, std::move(rest));
   if (!second) {
-    return fail(std::move(second).error().with_context(
-        translated("{} of {} files were imported, the following ones were not; fix the problem and import again",
-                   files / 2, files)));
+    return fail(std::move(second).error().with_context(translated(
+        "{} of {} files were imported, but the rest were not; fix the problem and import again", files / 2, files)));
   }
   add_outcome(session, all, *second);
   return all;

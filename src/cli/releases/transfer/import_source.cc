@@ -74,7 +74,7 @@ void drop_long_history(Tree& tree) {
     config.earlier.clear();
   fmt::print(stderr, "{}\n",
              translated("the history is too long for one revision. It is left out, and cannot be added later; to keep "
-                        "it, move with --plan instead"));
+                        "it, migrate with --plan instead"));
 }
 
 }  // namespace
@@ -100,7 +100,7 @@ bool ThirdPartySource::selects(const std::string& source, const std::string& nam
 std::string fault_of(const importers::Config& config, const std::string& environment,
                      const std::map<std::string, std::string>& before) {
   if (config.name.empty()) {
-    return translated("the application is missing: import {}/APPLICATION", environment);
+    return translated("the application is missing: use --to {}/APPLICATION", environment);
   }
   if (const auto key = ConfigKey::parse(fmt::format("{}/{}", environment, config.path())); !key)
     return translated_error(key.error());
@@ -146,13 +146,12 @@ Result<ThirdPartyConfigs> configs_to_import(const ThirdPartySource& source) {
 }
 
 void add_source_options(CLI::App& command, SourceOption& option) {
-  CLI::Option* const from =
-      command
-          .add_option("--from", option.kind,
-                      "Product of the source: apollo, consul, nacos or spring. With it, the source can also be the URL "
-                      "of a running server")
-          ->check(one_of({"apollo", "consul", "nacos", "spring"}))
-          ->type_name("PRODUCT");
+  CLI::Option* const from = command
+                                .add_option("--from", option.kind,
+                                            "Product to import from: apollo, consul, nacos or spring. The source can "
+                                            "then be the URL of a running server")
+                                ->check(one_of({"apollo", "consul", "nacos", "spring"}))
+                                ->type_name("PRODUCT");
   command.add_option("--exclude", option.exclude, "Exclude this name in the source; may be repeated")
       ->type_name("'*.tmp'");
   const auto add = [&](const char* name, auto& value, const char* type, const char* meaning) {
@@ -162,17 +161,17 @@ void add_source_options(CLI::App& command, SourceOption& option) {
   const auto add_credential = [&](const char* name, auto& value, const char* type, const char* meaning) {
     add(name, value, type, meaning)->remove_needs(from);
   };
-  add("--application", option.applications, "NAME", "Only this application of the source; may be repeated");
+  add("--application", option.applications, "NAME", "Only this source application; may be repeated");
   add("--source-environment", option.environment, "NAME",
-      "Environment of Apollo or namespace of Nacos; default: the name of the target environment");
-  add("--profile", option.profiles, "NAME", "Also this profile of a Spring server; may be repeated");
+      "Apollo environment or Nacos namespace; default: the name of the target environment");
+  add("--profile", option.profiles, "NAME", "Include this profile from a Spring server; may be repeated");
   add("--label", option.label, "NAME", "Branch or tag of a Spring server");
-  add("--strip", option.strip, "PREFIX", "Only keys of Consul with this prefix, which is removed");
+  add("--strip", option.strip, "PREFIX", "Only Consul keys with this prefix, which is stripped");
   add("--layout", option.layout, "HOW",
-      "Layout of Consul's keys: values (each is a config) or spring (NAME,PROFILE/data, or one key for each property)")
+      "Consul key layout: values (each is a config) or spring (NAME,PROFILE/data, or one key per property)")
       ->check(one_of({"values", "spring"}));
   add("--shared-application", option.shared_application, "NAME",
-      "Application for public namespaces and for the files of all applications")
+      "Application that receives public namespaces and files shared by all applications")
       ->capture_default_str();
   add_credential("--user", option.user, "NAME", "User on the running server");
   command.add_flag("--password-stdin", option.password.from_input, "Read the password of --user from standard input")
@@ -181,12 +180,12 @@ void add_source_options(CLI::App& command, SourceOption& option) {
   add_credential("--token-file", option.token_file, "FILE", "Read a token for the running server from a file");
   add_credential("--source-ca-file", option.ca_file, "FILE", "PEM file with CA certificates for the running server");
   add("--source-server", option.server, "URL",
-      "To verify: Spring's server or Apollo's config service, if applications do not read from the source");
+      "For verification: the Spring server or Apollo config service, if applications do not read from the source");
   add_credential("--source-secrets-file", option.secrets_file, "FILE",
-                 "To verify: credentials of clients, as lines USER=PASSWORD or APPLICATION=ACCESS_KEY");
+                 "For verification: client credentials, one USER=PASSWORD or APPLICATION=ACCESS_KEY per line");
   command
       .add_flag("--source-read-all", option.read_all,
-                "To verify: also send Apollo the reads that add an instance to its lists")
+                "For verification: include reads that register an instance in Apollo's instance lists")
       ->group(kGroup);
 }
 
@@ -195,7 +194,7 @@ Result<> add_credentials(const SourceOption& option, importers::Options& into) {
   into.ca_file = option.ca_file;
   TRY(into.token, token_of(option));
   if (!option.user.empty()) {
-    TRY(into.password, password_of(option.password, translated("Password of {}: ", visible(option.user)), false));
+    TRY(into.password, password_of(option.password, translated("Password for {}: ", visible(option.user)), false));
   }
   return {};
 }

@@ -27,7 +27,7 @@ Result<Where> parse_import_where(std::string_view text) {
   TRY(Where where, parse_where(text));
   if (!where.environment.empty() && where.name_prefix.empty()) return where;
   return wrong_usage(
-      translated("give the target: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
+      translated("specify the target: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"));
 }
 
 ImportTarget import_target_of(Session& session, const Where& where) {

@@ -28,7 +28,7 @@ struct CauseWords {
 
 CauseWords words_of_kind(const verification::Finding& first) {
   const std::string import_again =
-      translated("repeat the import. If the config was changed here, make it equal on both servers");
+      translated("rerun the import. If the config was changed here, make it match on both servers");
   switch (first.kind) {
     case FindingKind::namespace_not_mapped:
       return {"namespace_not_mapped",
@@ -39,54 +39,54 @@ CauseWords words_of_kind(const verification::Finding& first) {
               translated("give it its own environment: config-center app mapping set nacos-namespace {} ENVIRONMENT",
                          first.request)};
     case FindingKind::namespace_not_moved:
-      return {"namespace_not_moved", translated("A namespace has configs, and is not in the plan"),
+      return {"namespace_not_moved", translated("A namespace has configs but is not in the plan"),
               translated("add it to the plan")};
     case FindingKind::open:
-      return {"open", translated("The old server refuses this client, and config-center gives it the config"),
+      return {"open", translated("The old server refuses this client, but config-center gives it the config"),
               translated("turn off anonymous reads of {} (app set --no-anonymous-read, security.anonymous_read), or "
-                         "remove the access key or role that is named below",
+                         "remove the access key or role listed below",
                          first.application)};
     case FindingKind::anonymous_refused:
-      return {
-          "anonymous_refused",
-          translated("Clients without a credential read from the old server, and are refused here"),
-          translated("config-center app set {} --anonymous-read {}, also for the shared application if they read it. "
-                     "Or give them an access key, which secret configs need, and name it in --source-secrets-file",
-                     first.application, first.environment)};
+      return {"anonymous_refused",
+              translated("Clients without a credential can read from the old server but are refused here"),
+              translated(
+                  "config-center app set {} --anonymous-read {}, and likewise for the shared application if they read "
+                  "it. Or give them an access key, which secret configs need, and list it in --source-secrets-file",
+                  first.application, first.environment)};
     case FindingKind::credential_refused:
-      return {"credential_refused", translated("The access key or the user of a client is refused here"),
-              translated("move it with --plan, or give it the missing role. Or give the clients a new access key, and "
-                         "name it in --source-secrets-file")};
+      return {"credential_refused", translated("A client's access key or user is refused here"),
+              translated("migrate it with --plan, or give it the missing role. Or give the clients a new access key, "
+                         "and list it in --source-secrets-file")};
     case FindingKind::missing:
       return {"missing", translated("A config or a key is missing here"),
-              translated("repeat the import, and check its mappings and exclusions")};
+              translated("rerun the import, and check its mappings and exclusions")};
     case FindingKind::extra:
       return {"extra", translated("A config or a key exists only here"),
               translated("if it was deleted on the old server, delete it here, or run the plan with --prune. If it is "
                          "new, exclude it")};
     case FindingKind::data_key:
-      return {"data_key", translated("Clients do not get the key with which they decrypt the content"), import_again};
+      return {"data_key", translated("Clients do not get the key needed to decrypt the content"), import_again};
     case FindingKind::value:
-      return {"value", translated("A key has another value"), import_again};
+      return {"value", translated("A key has a different value"), import_again};
     case FindingKind::text:
-      return {"text", translated("A config has another text"), import_again};
+      return {"text", translated("A config has different text"), import_again};
     case FindingKind::type:
-      return {"type", translated("A config or a value has another type"), import_again};
+      return {"type", translated("A config or a value has a different type"), import_again};
     case FindingKind::order:
-      return {"order", translated("The keys have another order"), import_again};
+      return {"order", translated("The keys are in a different order"), import_again};
     case FindingKind::old_server_failed:
       return {"old_server_failed", translated("Not compared: the old server sent no config"),
               translated("check its address, its credentials and its log")};
     case FindingKind::new_server_failed:
       return {"new_server_failed", translated("Not compared: config-center sent no config"),
-              translated("check that your login may see secret configs, and the log of the node")};
+              translated("check that you have permission to see secret configs, and check the node's log")};
     case FindingKind::old_gray_release:
       return {"old_gray_release",
               translated("Not compared: the old server does not show the gray releases of a config"),
-              translated("use a user who may read beta releases and the history, or end the gray releases")};
+              translated("use an account that can read beta releases and the history, or end the gray releases")};
     case FindingKind::new_gray_release:
       return {"new_gray_release",
-              translated("Not compared: a gray release here has a rule that the old server cannot have"),
+              translated("Not compared: a gray release here has a rule that the old server does not support"),
               translated("promote or abandon it")};
     case FindingKind::encrypted_in_export:
       return {"encrypted_in_export",
@@ -105,14 +105,15 @@ CauseWords words_of_cause(const verification::Finding& first) {
       "the same clusters");
   switch (first.variant) {
     case verification::Variant::data_center:
-      return {"data_center", translated("Clients with a data center get another cluster"), keep_clients};
+      return {"data_center", translated("Clients with a data center get a different cluster"), keep_clients};
     case verification::Variant::capitals:
-      return {"capitals", translated("Clients that write a name in other capitals get another config"), keep_clients};
+      return {"capitals", translated("Clients that capitalize a name differently get a different config"),
+              keep_clients};
     case verification::Variant::file:
-      return {"file", translated("Clients of /configfiles get another content"), keep_clients};
+      return {"file", translated("Clients of /configfiles get different content"), keep_clients};
     case verification::Variant::gray:
-      return {"gray", translated("Clients of a gray release get another content"),
-              translated("repeat the import. If it cannot bring the gray release, end it on both servers")};
+      return {"gray", translated("Clients of a gray release get different content"),
+              translated("rerun the import. If the gray release cannot be imported, end it on both servers")};
     case verification::Variant::plain:
       break;
   }
@@ -162,20 +163,20 @@ std::pair<std::string_view, std::string> words_of_limit(Limit limit, const std::
   const std::string some = first_names_of(names);
   switch (limit) {
     case Limit::excluded:
-      return {"excluded", translated("what you have excluded: {}", some)};
+      return {"excluded", translated("what you excluded: {}", some)};
     case Limit::made_here:
       return {"made_here",
               translated("applications that exist only here, and were not imported from this product: {}", some)};
     case Limit::other_namespaces:
       return {"other_namespaces", translated("the other namespaces with configs: {}", some)};
     case Limit::credentials:
-      return {
-          "credentials",
-          translated("credentials of clients that are not in --source-secrets-file. Your login has read: {}", some)};
+      return {"credentials",
+              translated("client credentials that are not in --source-secrets-file. Your login was used to read: {}",
+                         some)};
     case Limit::clients_unknown:
-      return {"clients_unknown", translated("the requests of real clients: the old server has shown none")};
+      return {"clients_unknown", translated("requests from real clients: the old server reported none")};
     case Limit::export_only:
-      return {"export_only", translated("credentials, gray releases and later changes: an export has none. Give the "
+      return {"export_only", translated("credentials, gray releases and later changes: an export has none. Use the "
                                         "running server as the source")};
     case Limit::apollo_from_releases:
       return {"apollo_from_releases",
@@ -195,12 +196,11 @@ std::pair<std::string_view, std::string> words_of_limit(Limit limit, const std::
       return {"spring_requests", translated("other labels, hidden files, and combinations of profiles: Spring records "
                                             "no requests. Add them with --label and --profile")};
     case Limit::spring_without_repository:
-      return {"spring_without_repository", translated("other applications, profiles and plain files: give the "
+      return {"spring_without_repository", translated("other applications, profiles and plain files: specify the "
                                                       "repository as the source, and the server with --source-server")};
     case Limit::only_reads:
-      return {
-          "only_reads",
-          translated("watches, writes, history, drafts and the rights of people: only reads over HTTP are compared")};
+      return {"only_reads",
+              translated("watches, writes, history, drafts and user permissions: only reads over HTTP are compared")};
   }
   std::unreachable();
 }

@@ -138,7 +138,7 @@ Result<> verify_environment(Session& session, const SourceOption& option, const 
   TRYV(read_secrets_of_clients(option.secrets_file, scope));
   if (!scope.old_secrets.empty() && (source.kind == importers::Kind::consul || source.kind == importers::Kind::spring))
     return wrong_usage(
-        translated("{}: credentials of this product do not move. Name new access keys", option.secrets_file));
+        translated("{}: this product's credentials cannot be migrated. Specify new access keys", option.secrets_file));
   TRYV(list_configs_here(session, option.kind, scope));
   TRY(const std::vector<verification::NewServer> connections, connections_of(session));
   TRY(verification::Survey survey, survey_of(scope, source, connections.front().as_client));
@@ -171,10 +171,10 @@ Result<Verification> verification_of(Evidence evidence) {
 
 Result<> check_verifiable(const SourceOption& option, const std::string& from) {
   if (option.kind.empty())
-    return wrong_usage(translated("give the product of this server: --from apollo, consul, nacos or spring"));
+    return wrong_usage(translated("specify which product this server runs: --from apollo, consul, nacos or spring"));
   const bool needs_server = option.kind == "apollo" || option.kind == "spring";
   if (!option.server.empty() && (!needs_server || !is_server_url(option.server)))
-    return wrong_usage(translated("--source-server takes the URL of Spring's server or of Apollo's config service"));
+    return wrong_usage(translated("--source-server takes the URL of a Spring server or an Apollo config service"));
   if (needs_server && option.server.empty() && !is_server_url(from)) {
     return wrong_usage(
         translated("files do not show what applications read: add the URL of their server with --source-server"));

@@ -117,8 +117,8 @@ bool is_kept(const node::Settings& settings, const backup::File& file) {
 
 std::string meaning_of(std::string_view level) {
   if (level == "checksums") return translated("the backup is complete, and all checksums match");
-  if (level == "rows") return translated("all rows were read, and all contents have the right checksum");
-  return translated("all rows were read, and a node that was restored from the backup started and answered");
+  if (level == "rows") return translated("all rows were read, and all content checksums match");
+  return translated("all rows were read, and a node restored from the backup started and responded");
 }
 
 Result<> verify(Session& session, const BackupOptions& options) {
@@ -178,7 +178,7 @@ Result<> compare(Session& session, const BackupOptions& options) {
 }
 
 Table table_of_backups() {
-  return Table(columns({"FILE", "MADE", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "TROUBLE"}));
+  return Table(columns({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "TROUBLE"}));
 }
 
 Result<> list_backups_of_server(Session& session) {
@@ -257,8 +257,8 @@ Result<> prune(Session& session, const BackupOptions& options) {
     names.emplace_back(each.file.where());
     text += fmt::format("  {}\n", each.file.where());
   }
-  const std::string what =
-      translated_plural(old.size(), "remove {} backup of {}", "remove {} backups of {}", old.size(), all.size());
+  const std::string what = translated_plural(old.size(), "remove {} backup out of {}", "remove {} backups out of {}",
+                                             old.size(), all.size());
   if (session.dry_run || old.empty()) {
     return session.print({{"dry_run", session.dry_run}, {"removed", names}}, [&] {
       return old.empty() ? translated("nothing to delete: backup.retention keeps all backups\n")
@@ -316,7 +316,7 @@ Result<> export_from_backup(Session& session, const BackupOptions& options) {
   TRY(const Where where, parse_where(options.where));
   if (where.environment.empty()) {
     return wrong_usage(
-        translated("give the part to export: ENVIRONMENT, optionally followed by /APPLICATION, /CLUSTER and /NAME"));
+        translated("specify what to export: ENVIRONMENT, optionally followed by /APPLICATION, /CLUSTER and /NAME"));
   }
   TRY(const TempDirectory scratch, TempDirectory::make());
   StateProgress progress(translated("reading"));
@@ -360,7 +360,7 @@ void add_backup(CLI::App& root, Session& session) {
       add_command(*group, "create", "Back up the state of the node on this machine, running or stopped");
   command
       ->add_option("to", options->file,
-                   "File to create, or a folder, where the name contains time and revision; default: backup.storage")
+                   "File to create, or a folder for a file named by time and revision; default: backup.storage")
       ->type_name("FILE|DIR");
   add_node_options(*command, options->node);
   add_setting(*command, options->node, "--archive", "backup.archive",
@@ -376,7 +376,8 @@ void add_backup(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return create_backup(session, *options); });
 
   options = std::make_shared<BackupOptions>();
-  command = add_command(*group, "list", "List the backups in backup.storage; away from a node, ask the server");
+  command =
+      add_command(*group, "list", "List the backups in backup.storage; asks the server if this machine has no node");
   add_node_options(*command, options->node);
   command->footer(
       examples({"config-center backup list", "config-center backup list --config /etc/config-center/config.yaml",
@@ -387,8 +388,7 @@ void add_backup(CLI::App& root, Session& session) {
   command = add_command(*group, "download", "Copy a backup from backup.storage to a file");
   add_file(*command, options);
   command
-      ->add_option("to", options->to,
-                   "File to create, or a folder; default: the current folder and the name of the backup")
+      ->add_option("to", options->to, "File to create, or a folder; default: the backup's name, in the current folder")
       ->type_name("FILE|DIR");
   command->footer(examples({
       "config-center backup download 20261128T031500Z-r1042 --config /etc/config-center/config.yaml",
@@ -406,9 +406,9 @@ void add_backup(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return prune(session, *options); });
 
   options = std::make_shared<BackupOptions>();
-  command = add_command(*group, "schedule", "Show the times of the next backups according to backup.schedule");
+  command = add_command(*group, "schedule", "Show when the next scheduled backups will run");
   add_node_options(*command, options->node);
-  command->add_option("--count", options->count, "How many")
+  command->add_option("--count", options->count, "Number of runs to show")
       ->check(between(1, 1000))
       ->capture_default_str()
       ->type_name("N");
@@ -427,15 +427,15 @@ void add_backup(CLI::App& root, Session& session) {
   add_file(*command, options);
   command
       ->add_option("--level", options->level,
-                   "checksums: reads the whole file; rows: also reads all rows of the state, and restores an included "
-                   "history into "
-                   "temporary tables of the database; restored: also restores a node in a temporary folder, which must "
-                   "start and answer")
+                   "checksums: reads the whole file; rows: also reads all rows of the state, and restores any included "
+                   "history into temporary tables of the database; restored: also restores a node in a temporary "
+                   "folder, which must start and respond")
       ->check(one_of({"checksums", "rows", "restored"}))
       ->capture_default_str()
       ->type_name("LEVEL");
-  command->add_flag("--without-archive", options->without_archive,
-                    "Do not restore an included history: needs no database, and the backup does not count as verified");
+  command->add_flag(
+      "--without-archive", options->without_archive,
+      "Do not restore the included history: needs no database, and the backup does not count as verified");
   command->footer(examples({"config-center backup verify today.ccbackup --data-dir ./data",
                             "config-center backup verify today.ccbackup --level checksums",
                             "config-center backup verify today.ccbackup --without-archive --data-dir ./data",
@@ -449,9 +449,8 @@ void add_backup(CLI::App& root, Session& session) {
       ->required()
       ->type_name("WHERE");
   command
-      ->add_option(
-          "to", options->to,
-          "Folder, file that ends in .zip, or - for a zip on standard output; for a single config: its content")
+      ->add_option("to", options->to,
+                   "Folder, .zip file, or - for a zip on standard output; for a single config: its content")
       ->required()
       ->type_name("DIR|FILE");
   command->footer(

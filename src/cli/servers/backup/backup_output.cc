@@ -37,7 +37,7 @@ std::string place_of(const backup::History& history) {
 
 std::string text_of(const backup::Manifest& manifest) {
   const auto& contents = manifest.contents;
-  Table table(columns({"WHAT", "IS"}));
+  Table table(columns({"WHAT", "STATE"}));
   const auto row = [&](std::string what, std::string is) { table.add({std::move(what), std::move(is)}); };
   row(translated("made"),
       translated("{} by config-center {}, on node {}", time_text(manifest.time), manifest.product, manifest.node_id));
@@ -55,7 +55,7 @@ std::string text_of(const backup::Manifest& manifest) {
   if (const auto& history = manifest.history) {
     row(translated("archive"), place_of(*history));
     if (!history->error.empty()) {
-      row(translated("archived"), translated("not known: {}", history->error));
+      row(translated("archived"), translated("unknown: {}", history->error));
     } else {
       row(translated("archived"), translated("up to revision {}, release {}, audit record {}", history->revision,
                                              history->last_release, history->last_audit));
@@ -84,7 +84,7 @@ std::string text_of(const state::ChangesSince& since) {
   out += table.to_text();
   if (since.forgotten.revision != 0) {
     out += translated(
-        "warning: this list lacks configs that were deleted until {} (history.age). A restore brings them back if the "
+        "warning: this list omits configs that were deleted up to {} (history.age). A restore brings them back if the "
         "backup has them, and publishes all configs again\n",
         time_text(since.forgotten.time));
   }
@@ -98,8 +98,8 @@ std::string changed_teams_warning(const state::ChangesSince& since) {
   }
   if (changed.empty() || since.access.team_members.empty()) return {};
   return translated(
-      "warning: what has left its team since the backup has no team after a restore, and none of its rules. Check "
-      "these applications then: {}\n",
+      "warning: anything that left its team since the backup will have no team and no team rules after a restore. "
+      "Check these applications afterward: {}\n",
       fmt::to_string(fmt::join(changed, ", ")));
 }
 

@@ -63,7 +63,7 @@ HistoryOutput output_of(const node::RestoredHistory& history) {
       .text = translated("restored the history to the archive at {}, up to revision {}\n", history.where,
                          history.revision)};
   if (const auto& aside = history.set_aside; !aside.name.empty())
-    out.text += translated("the previous data are in {}; to delete them: {}\n", aside.name, aside.drop);
+    out.text += translated("the previous data is in {}; to delete it: {}\n", aside.name, aside.drop);
   return out;
 }
 
@@ -111,7 +111,7 @@ std::string what_it_does(const node::Restore& how, const backup::Manifest& manif
   if (how.seen == Seen::since && how.since.configs.size() + how.since.others.size() != 0) {
     const std::size_t configs = how.since.changed_configs(), others = how.since.others.size();
     out +=
-        translated(", which loses changes of {} and {}", translated_plural(configs, "{} config", "{} configs", configs),
+        translated(", which loses changes to {} and {}", translated_plural(configs, "{} config", "{} configs", configs),
                    translated_plural(others, "{} other change", "{} other changes", others));
   }
   if (how.with_archive) out += translated(", and its history to the archive at {}", settings.database.host);
@@ -126,13 +126,13 @@ std::string effect_on_access(const node::Settings& settings, const node::Restore
     std::string text;
     if (known.access == Access::until_damage) {
       text = translated(
-          "Access that had ended when the node set its state aside stays ended: it is read from damaged-state. The "
+          "Access revoked before the node set its state aside stays revoked: it is read from damaged-state. The "
           "following applies to later changes.\n");
     }
     text += unknown_access_warning();
     if (!known.numbers)
-      text +=
-          translated("If this backup was restored before, revisions and releases of that time can be used again.\n");
+      text += translated(
+          "If this backup was restored before, revision and release numbers from that time may be reused.\n");
     return text + translated(
                       "If any node still has its data, run `config-center backup compare -o json` "
                       "there, and restore all nodes with --since.\n");
@@ -196,7 +196,7 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   return session.print(output, [&] {
     return translated("restored {}; the node will be at revision {}", done.manifest.name(), done.position.revision) +
            (done.aside.empty() ? ""
-                               : translated(". The previous data are in {}: delete them when you no longer need them",
+                               : translated(". The previous data is in {}: delete it when you no longer need it",
                                             done.aside.string())) +
            "\n" + history.text;
   });
@@ -226,10 +226,10 @@ void add_restore(CLI::App& group, Session& session) {
   command->add_flag("--nothing-newer", options->nothing_newer,
                     "Clients have no data newer than the backup: restore the state unchanged");
   command->add_flag("--replace", options->replace,
-                    "Replace existing data, and keep a copy; with --with-archive and --only-archive also in the "
-                    "archive, as another schema");
+                    "Replace existing data, keeping a copy; with --with-archive or --only-archive, the old archive is "
+                    "kept as a separate schema");
   command->add_flag("--with-archive", options->with_archive,
-                    "Also restore the history in the backup to the archive (database.host); only on one of the nodes");
+                    "Also restore the history in the backup to the archive (database.host); use on one node only");
   command->add_flag("--only-archive", options->only_archive,
                     "Restore only the history in PostgreSQL; nodes may be running");
   add_yes(*command, session);

@@ -47,23 +47,24 @@ Result<> verify(Session& session) {
                translated("compared {} and {}: ", translated_plural(releases, "{} release", "{} releases", releases),
                           translated_plural(audits, "{} audit record", "{} audit records", audits)) +
                (equal
-                    ? translated("no difference to the archive\n")
+                    ? translated("no differences from the archive\n")
                     : translated_plural(differences.size(), "{} difference\n", "{} differences\n", differences.size()));
       }));
   if (equal) return {};
-  return fail(Code::corruption, translated("the archive differs from the data of this node; to write them again: "
-                                           "config-center cluster archive rebuild"));
+  return fail(
+      Code::corruption,
+      translated("the archive differs from this node's data; to rewrite it: config-center cluster archive rebuild"));
 }
 
 Result<> rebuild(Session& session) {
-  const std::string what = translated("write all data of the nodes to the archive again");
+  const std::string what = translated("rewrite the nodes' data to the archive");
   if (session.dry_run) return session.print_dry_run(what);
   TRYV(session.confirm(what));
   TRYV(session.call(contract::kRebuildArchive));
   return session.print({{"rebuilding", true}}, [] {
     return translated(
-        "the leader writes the data again; older data in the archive stay unchanged. For the progress: config-center "
-        "cluster archive status\n");
+        "the leader is rewriting the data; older data in the archive stays unchanged. To follow its progress: "
+        "config-center cluster archive status\n");
   });
 }
 
@@ -74,16 +75,16 @@ void add_archive(CLI::App& parent, Session& session) {
   group->require_subcommand(1);
   group->footer(examples({"config-center cluster archive status", "config-center cluster archive verify"}));
 
-  CLI::App* show = add_command(*group, "status", "Show the progress of the archive, and its servers");
+  CLI::App* show = add_command(*group, "status", "Show the archive's progress and servers");
   show->footer(examples({"config-center cluster archive status", "config-center cluster archive status -o json"}));
   on_run(*show, session, [&session] { return archive_status(session); });
 
-  CLI::App* check = add_command(*group, "verify", "Compare all data of the node with the archive");
+  CLI::App* check = add_command(*group, "verify", "Compare the node's data with the archive");
   check->footer(examples({"config-center cluster archive verify", "config-center cluster archive verify -o json"}));
   on_run(*check, session, [&session] { return verify(session); });
 
   CLI::App* again =
-      add_command(*group, "rebuild", "Write all data of the nodes again; older data in the archive stay unchanged");
+      add_command(*group, "rebuild", "Rewrite the nodes' data to the archive; older archived data is kept");
   add_yes(*again, session);
   add_dry_run(*again, session);
   again->footer(examples({"config-center cluster archive rebuild", "config-center cluster archive rebuild --yes"}));

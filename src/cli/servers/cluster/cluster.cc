@@ -8,7 +8,7 @@ namespace cc::cli {
 void add_cluster(CLI::App& root, Session& session) {
   CLI::App* group =
       add_command(root, "cluster",
-                  "Show and change the nodes of the cluster (for clusters of applications: config-center app cluster)")
+                  "Inspect and manage the node cluster (for application clusters, see config-center app cluster)")
           ->require_subcommand(1);
   group->footer(examples({"config-center cluster status", "config-center cluster add 4@10.0.0.4:7848",
                           "config-center cluster transfer 2"}));

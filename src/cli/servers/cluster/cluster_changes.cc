@@ -45,7 +45,7 @@ Result<> must_be_member(Session& session, const std::string& node) {
   TRY(const auto status, session.call(contract::kReadCluster));
   if (find_member(status.group, node) != nullptr) return {};
   return fail(Code::not_found,
-              translated("there is no node {} in the cluster; to list the nodes: config-center cluster status", node));
+              translated("node {} is not in the cluster; to list the nodes: config-center cluster status", node));
 }
 
 // --- add ---
@@ -79,7 +79,7 @@ Result<> wait_until_caught_up(Session& session, const std::string& node, millise
 
 std::string how_to_start(const NewMember& member) {
   return translated(
-      "start the node on its machine, with an empty data folder and the secret of the other nodes:\n"
+      "start the node on its machine, with an empty data folder and the same secret as the other nodes:\n"
       "  config-center serve --raft-node-id {} --raft-address {} --raft-join true --raft-secret-file FILE\n",
       member.node, member.address);
 }
@@ -159,7 +159,8 @@ Result<> set_membership(Session& session, const ClusterChangesOptions& options, 
   return session.print(group.json, [&] {
     const contract::Member* member = find_member(group, options.node);
     const std::string now = member == nullptr ? std::string(membership) : member->membership;
-    if (now == "joining") return translated("node {} is now joining: it votes when it has caught up\n", options.node);
+    if (now == "joining")
+      return translated("node {} is now joining: it will vote once it has caught up\n", options.node);
     return translated("node {} is now {}\n", options.node, translated_word("node", now));
   });
 }
@@ -198,7 +199,7 @@ void add_cluster_changes(CLI::App& group, Session& session) {
       ->type_name("NODE@ADDRESS");
   command->add_flag("--observer", options->observer,
                     "Add the node as an observer: it replicates and serves reads, but does not vote");
-  command->add_option("--wait", options->wait, "How long to wait until the node has caught up; 0s: do not wait")
+  command->add_option("--wait", options->wait, "How long to wait for the node to catch up; 0s: do not wait")
       ->capture_default_str()
       ->type_name("DURATION");
   add_dry_run(*command, session);

@@ -39,7 +39,7 @@ Result<std::vector<contract::NewMember>> parse_members(const MembersOptions& opt
     for (const std::string_view text : split(list, ',')) {
       TRY(contract::NewMember member, parse_member(std::string(trim(text))));
       if (std::ranges::count(all, member.node, &contract::NewMember::node) > 0)
-        return wrong_usage(translated("node {} is given twice", member.node.text()));
+        return wrong_usage(translated("node {} is listed twice", member.node.text()));
       member.observer = observer;
       all.push_back(std::move(member));
     }
@@ -51,7 +51,7 @@ Result<std::string> secret_for_tokens(const NodeOptions& options) {
   TRY(node::Settings settings, node_settings(options));
   if (settings.security.jwt_secret.empty() && !settings.raft.secret.empty()) TRYV(node::complete_secrets(settings));
   if (settings.security.jwt_secret.empty())
-    return wrong_usage(translated("security.jwt_secret is not set: give the settings of a node with --config"));
+    return wrong_usage(translated("security.jwt_secret is not set: specify a node's settings file with --config"));
   return settings.security.jwt_secret;
 }
 
@@ -88,7 +88,7 @@ class ChangingCluster {
     TRY(const auto response,
         send(client::consistent(client::request_of(contract::kReadCluster, {}), {.consistency = "strong"})));
     TRY(const auto status, client::response_of(contract::kReadCluster, response));
-    if (!status.missing_nodes.empty()) return fail(Code::unavailable, translated("the leader does not answer"));
+    if (!status.missing_nodes.empty()) return fail(Code::unavailable, translated("the leader is not responding"));
     return status.group;
   }
 
@@ -138,7 +138,7 @@ class ChangingCluster {
 
 Result<> print_no_cluster(Session& session) {
   return session.print({{"exists", false}},
-                       [] { return translated("the host of the server does not exist; nothing to do\n"); });
+                       [] { return translated("the server's hostname does not resolve; nothing to do\n"); });
 }
 
 // --- set-members ---
@@ -213,7 +213,7 @@ Result<> set_members(Session& session, const MembersOptions& options) {
       .only = options.only.empty() ? "*" : options.only, .prepare = options.prepare, .finish = options.finish};
   TRY(wanted.listed, parse_members(options));
   if (trim(options.voters).empty() && options.only.empty())
-    return wrong_usage(translated("give the voters with --voters, or limit the command to other nodes with --only"));
+    return wrong_usage(translated("specify the voters with --voters, or limit the command to other nodes with --only"));
   TRY(ChangingCluster cluster, ChangingCluster::make(session, options));
   if (cluster.is_absent()) return print_no_cluster(session);
   if (session.dry_run) return print_plan(session, cluster, wanted);
@@ -274,7 +274,7 @@ Result<> check_cluster(Session& session, const MembersOptions& options) {
     const auto voters = check_voters(cluster, listed);
     if (voters) {
       return session.print({{"healthy", true}, {"voters", *voters}}, [&] {
-        return translated("there is a leader, and the voters answer and have caught up: {}\n", *voters);
+        return translated("there is a leader, and the voters are responding and have caught up: {}\n", *voters);
       });
     }
     TRYV(cluster.wait_after(voters.error()));
@@ -286,10 +286,10 @@ void add_options_of_jobs(CLI::App& command, const std::shared_ptr<MembersOptions
   command.add_option("--wait", options->wait, "How long to wait for a leader and for the nodes")
       ->capture_default_str()
       ->type_name("DURATION");
-  command.add_flag("--if-exists", options->if_exists, "Succeed if the host name of the server does not exist yet");
+  command.add_flag("--if-exists", options->if_exists, "Succeed if the server's hostname does not resolve yet");
   command.add_flag("--as-cluster", options->as_cluster,
-                   "Use security.jwt_secret from the settings of a node instead of a login");
-  command.add_option("--config", options->node->config, "Settings file of the node (YAML; or CONFIG_PATH)")
+                   "Use security.jwt_secret from a node's settings instead of logging in");
+  command.add_option("--config", options->node->config, "The node's settings file (YAML; or CONFIG_PATH)")
       ->type_name("FILE");
 }
 
@@ -297,16 +297,16 @@ void add_options_of_jobs(CLI::App& command, const std::shared_ptr<MembersOptions
 
 void add_cluster_members(CLI::App& group, Session& session) {
   auto options = std::make_shared<MembersOptions>();
-  CLI::App* command = add_command(group, "set-members", "Make the members equal to a list, one safe step at a time");
+  CLI::App* command =
+      add_command(group, "set-members", "Reconcile the membership with a list, one safe step at a time");
   command->add_option("--voters", options->voters, "NODE@ADDRESS of all voters, comma-separated")->type_name("LIST");
   command->add_option("--observers", options->observers, "NODE@ADDRESS of all observers, comma-separated")
       ->type_name("LIST");
   command->add_option("--only", options->only, "Remove only nodes that match one of these patterns, such as node-*")
       ->type_name("PATTERNS");
   command->add_flag("--prepare", options->prepare,
-                    "Before nodes are started or stopped: do not wait for new nodes, and only take the votes of those "
-                    "that leave");
-  command->add_flag("--finish", options->finish, "Afterwards: remove those that leave only when they have stopped")
+                    "Use before starting or stopping nodes: do not wait for new nodes, and only demote departing ones");
+  command->add_flag("--finish", options->finish, "Use afterward: remove departing nodes only once they have stopped")
       ->excludes("--prepare");
   add_options_of_jobs(*command, options, "5m");
   add_yes(*command, session);

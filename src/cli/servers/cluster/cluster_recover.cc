@@ -15,8 +15,8 @@ namespace json = boost::json;
 
 std::string what_recovery_means() {
   return translated(
-      "If most voters are permanently lost, one of the remaining nodes can become a new cluster with a single node.\n"
-      "  * Data that only the lost nodes had are lost. Choose the node with the newest log: run --dry-run on each "
+      "If a majority of voters is permanently lost, one of the remaining nodes can become a single-node cluster.\n"
+      "  * Data that only the lost nodes had is lost. Choose the node with the newest log: run --dry-run on each "
       "remaining\n"
       "    node. The highest term of the last entry decides; for equal terms, the highest entry.\n"
       "  * All nodes must be stopped. Never start the other nodes again with their old data folders: delete the "
@@ -68,7 +68,7 @@ Result<> recover(Session& session, const NodeOptions& options) {
 void add_cluster_recover(CLI::App& group, Session& session) {
   auto options = std::make_shared<NodeOptions>();
   CLI::App* command =
-      add_command(group, "recover", "Make a stopped node a new cluster, after the majority was permanently lost");
+      add_command(group, "recover", "Start a new cluster from a stopped node after the majority is permanently lost");
   add_node_options(*command, options);
   add_setting(*command, options, "--node-id", "raft.node_id", "raft.node_id of the node; default: from its settings",
               "NODE");

@@ -36,8 +36,8 @@ std::string clock_text(const contract::Member& member) {
   if (size > 2min) size = std::chrono::round<std::chrono::minutes>(size);
   const std::string node = member.node.text(), time = format_duration(size);
   return difference.count() < 0
-             ? translated("clock     that of node {} is {} behind the others: synchronise it\n", node, time)
-             : translated("clock     that of node {} is {} ahead of the others: synchronise it\n", node, time);
+             ? translated("clock     node {} is {} behind the others: synchronize its clock\n", node, time)
+             : translated("clock     node {} is {} ahead of the others: synchronize its clock\n", node, time);
 }
 
 // By site; without that column if there is only the default site.
@@ -77,7 +77,7 @@ std::string status_text(const contract::NodeStatus& node) {
       node.cluster_id, group.node_id.text(), translated_word("node", group.role), node.version, leader, group.term,
       node.revision, node.first, node.last, node.last_term, node.commit, node.applied);
   if (group.stale) {
-    out += translated("stale     no contact with a leader, or behind it: the data of this node may be out of date\n");
+    out += translated("stale     no contact with a leader, or behind it: this node's data may be out of date\n");
   }
   if (!group.error.empty()) out += translated("trouble   {}\n", group.error);
   for (const contract::Member& member : group.members) {
@@ -97,7 +97,7 @@ Result<> cluster_status(Session& session, bool checksum) {
   for (const NodeId& each : node.missing_nodes)
     unknown.push_back(each.text());
   if (!unknown.empty())
-    session.add_notice(translated("incomplete: no answer from a leader, so the state of these nodes is unknown: {}",
+    session.add_notice(translated("incomplete: no response from a leader, so the state of these nodes is unknown: {}",
                                   list_text(unknown)));
   return session.print(node.json, [&] { return status_text(node); });
 }
@@ -148,7 +148,7 @@ Result<std::vector<Sum>> comparable_sums(Session& session, const std::vector<std
         return other->cluster_id == sum.cluster_id && other->node == sum.node;
       };
       if (const auto twice = std::ranges::find_if(reached, same); twice != reached.end()) {
-        return wrong_usage(translated("{} and {} are both node {}: give each node only once", (*twice)->server,
+        return wrong_usage(translated("{} and {} are both node {}: specify each node only once", (*twice)->server,
                                       sum.server, sum.node.text()));
       }
       reached.push_back(&sum);
@@ -187,7 +187,7 @@ Result<> compare(Session& session, const std::vector<std::string>& servers) {
       table.add(cells(sum.node.text(), sum.server, sum.checksum.revision, sum.checksum.applied, sum.checksum.sha256));
     } else {
       nodes.push_back({{"server", sum.server}, {"not_reached", sum.not_reached->message}});
-      table.add({"-", sum.server, "-", "-", translated("not reached")});
+      table.add({"-", sum.server, "-", "-", translated("unreachable")});
       missing += "\n  " + translated_error(*sum.not_reached);
     }
   }
@@ -215,9 +215,9 @@ Result<> compare(Session& session, const std::vector<std::string>& servers) {
 
 void add_cluster_status(CLI::App& group, Session& session) {
   auto checksum = std::make_shared<bool>(false);
-  CLI::App* command = add_command(group, "status", "Show the nodes, the leader and the position of the log");
+  CLI::App* command = add_command(group, "status", "Show the nodes, the leader and the log position");
   command->add_flag("--checksum", *checksum,
-                    "Also print a checksum of all data of the node; with several servers, compare the nodes");
+                    "Also print a checksum of the node's data; with several servers, compare the nodes");
   command->footer(
       examples({"config-center cluster status", "config-center cluster status -o json",
                 "config-center cluster status --checksum --server http://10.0.0.1:8848,http://10.0.0.2:8848"}));

@@ -10,7 +10,7 @@ void add_edge(CLI::App& parent, Session& session) {
   CLI::App* group =
       add_command(parent, "edge", "Show the status of the copy of published configs in Redis")->require_subcommand(1);
   group->footer(examples({"config-center cluster edge status"}));
-  CLI::App* status = add_command(*group, "status", "Show the progress, the servers and the errors of the copy");
+  CLI::App* status = add_command(*group, "status", "Show the Redis copy's progress, servers and errors");
   status->footer(examples({"config-center cluster edge status", "config-center cluster edge status -o json",
                            "config-center cluster edge status --server http://10.0.0.2:8848"}));
   on_run(*status, session, [&session]() -> Result<> {

@@ -20,16 +20,17 @@ std::string encryption_text(const contract::EncryptionStatus& status) {
   if (status.keys == 0) return translated("there are no encryption keys yet: the leader is creating them\n");
   std::string text;
   for (const contract::KeyUse& use : status.uses) {
-    text += translated("key {} ({}): {} contents, {} single values, {} credentials, {} in the archive\n", use.id,
-                       translated_word("key", use.state), use.contents, use.values, use.credentials, use.archived);
+    text +=
+        translated("key {} ({}): {} content items, {} encrypted values, {} credentials, {} in the archive\n", use.id,
+                   translated_word("key", use.state), use.contents, use.values, use.credentials, use.archived);
   }
   if (!status.archive_error.empty()) text += translated("the archive was not counted: {}\n", status.archive_error);
   for (const contract::ObserverKeys& observer : status.observers) {
     const std::string node = observer.node.text();
     if (observer.has_key_of_voters) {
-      text += translated("observer {} has the encryption key of the voters, and can decrypt everything\n", node);
+      text += translated("observer {} has the voters' encryption key and can decrypt everything\n", node);
     } else if (observer.environments.empty()) {
-      text += translated("observer {} can decrypt no environment\n", node);
+      text += translated("observer {} cannot decrypt any environment\n", node);
     } else {
       text +=
           translated("observer {} can decrypt: {}\n", node, fmt::format("{}", fmt::join(observer.environments, ", ")));
@@ -41,9 +42,9 @@ std::string encryption_text(const contract::EncryptionStatus& status) {
                       "rotate\n");
   }
   if (!status.retired) {
-    return text + translated(
-                      "old keys are not retired yet; see config-center cluster encryption status, and the log of the "
-                      "leader\n");
+    return text +
+           translated(
+               "old keys are not retired yet; see config-center cluster encryption status and the leader's log\n");
   }
   return text + translated(
                     "nothing needs an old key; security.previous_encryption_key can be removed. Older backups still "
@@ -54,8 +55,7 @@ std::string encryption_text(const contract::EncryptionStatus& status) {
 
 void add_encryption(CLI::App& parent, Session& session) {
   CLI::App* group =
-      add_command(parent, "encryption", "Show the encryption of secret configs, and change the encryption key")
-          ->require_subcommand(1);
+      add_command(parent, "encryption", "Show encryption status and rotate the encryption key")->require_subcommand(1);
   CLI::App* status =
       add_command(*group, "status", "Count what each encryption key encrypts, and show what observers can decrypt");
   status->footer(examples({"config-center cluster encryption status"}));

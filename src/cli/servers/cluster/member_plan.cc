@@ -40,7 +40,7 @@ MemberStep::Kind loss_of(const contract::Member& member, const WantedMembers& wa
 std::string oldest_work_text(const contract::Member& member) {
   if (!member.oldest_work) return "";
   const std::string age = format_duration(std::chrono::ceil<std::chrono::seconds>(member.oldest_work->age));
-  if (member.oldest_work->kind == "write") return translated(": a write to its disk has not finished for {}", age);
+  if (member.oldest_work->kind == "write") return translated(": a disk write has been pending for {}", age);
   if (member.oldest_work->kind == "apply") return translated(": it has been applying changes for {}", age);
   return translated(": a change has been waiting for a majority for {}", age);
 }
@@ -65,8 +65,8 @@ MemberStep before_vote_is_lost(const contract::Group& group, const WantedMembers
   }
   if (2 * in_step.size() <= staying) {
     return wait_because(
-        translated("node {} must keep its vote: of the {} voters that stay, only {} answer and have caught up, which "
-                   "is no majority",
+        translated("node {} must keep its vote: of the {} remaining voters, only {} are responding and have caught up, "
+                   "which is not a majority",
                    voter.node.text(), staying, in_step.size()));
   }
   if (!voter.leads) return step;
@@ -82,7 +82,7 @@ Result<contract::NewMember> parse_member(const std::string& text) {
   const auto address = parse_host_and_port(at == std::string::npos ? "" : std::string_view(text).substr(at + 1));
   if (!node || !address || address->port == 0) {
     return wrong_usage(
-        translated("\"{}\" is not NODE@HOST:PORT: give raft.node_id and raft.address of the new node, for example "
+        translated("\"{}\" is not NODE@HOST:PORT: specify raft.node_id and raft.address of the new node, for example "
                    "node-d@10.0.0.4:7848",
                    text));
   }
@@ -102,10 +102,10 @@ std::string why_not_in_step(const contract::Member& member) {
   if (member.stalled) return translated("node {} is stalled", member.node.text()) + oldest_work_text(member);
   if (member.slow)
     return translated("node {} is much slower than the others", member.node.text()) + oldest_work_text(member);
-  if (member.left_behind) return translated("node {} is left behind: its data is stale", member.node.text());
+  if (member.left_behind) return translated("node {} has fallen behind: its data is stale", member.node.text());
   return member.reachable.value_or(false)
              ? translated("node {} has not caught up", member.node.text())
-             : translated("node {} at {} does not answer the leader", member.node.text(), member.address);
+             : translated("node {} at {} is not responding to the leader", member.node.text(), member.address);
 }
 
 MemberStep next_step(const contract::Group& group, const WantedMembers& wanted) {
@@ -135,7 +135,8 @@ MemberStep next_step(const contract::Group& group, const WantedMembers& wanted) 
     const bool is_listed = listed_as(wanted, member) != nullptr;
     if (is_listed && !wanted.prepare && !is_in_step(member)) return wait_because(why_not_in_step(member));
     if (!is_listed && wanted.finish && node::matches_node(wanted.only, member.node))
-      return wait_because(translated("node {} is removed when it has stopped, but it still runs", member.node.text()));
+      return wait_because(
+          translated("node {} will be removed once it stops, but it is still running", member.node.text()));
   }
   return {};
 }

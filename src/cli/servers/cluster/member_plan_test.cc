@@ -91,7 +91,7 @@ TEST(MemberPlan, FinishesByRemovingOnlyNodesThatHaveStopped) {
   group.members[2].reachable = false;
   auto wanted = wanted_voters({1});
   wanted.finish = true;
-  EXPECT_THAT(steps_of(group, wanted), ElementsAre("remove 3", "demote 2", HasSubstr("it still runs")));
+  EXPECT_THAT(steps_of(group, wanted), ElementsAre("remove 3", "demote 2", HasSubstr("it is still running")));
 }
 
 TEST(MemberPlan, LeavesNodesAloneThatDoNotMatch) {
@@ -104,7 +104,7 @@ TEST(MemberPlan, DoesNotCountOnAMemberThatHasTheLogButIsLeftBehind) {
   contract::Member member = voters_led_by(1, 2).members.back();
   member.left_behind = true;
   EXPECT_FALSE(is_in_step(member));
-  EXPECT_EQ(why_not_in_step(member), "node 2 is left behind: its data is stale");
+  EXPECT_EQ(why_not_in_step(member), "node 2 has fallen behind: its data is stale");
 }
 
 TEST(MemberPlan, NamesTheOldestWorkOfAMemberThatIsSlowOrStalled) {
@@ -117,7 +117,7 @@ TEST(MemberPlan, NamesTheOldestWorkOfAMemberThatIsSlowOrStalled) {
   member.stalled = true;
   member.oldest_work = {.kind = "write", .age = std::chrono::seconds(7)};
   EXPECT_FALSE(is_in_step(member));
-  EXPECT_EQ(why_not_in_step(member), "node 2 is stalled: a write to its disk has not finished for 7s");
+  EXPECT_EQ(why_not_in_step(member), "node 2 is stalled: a disk write has been pending for 7s");
 }
 
 }  // namespace

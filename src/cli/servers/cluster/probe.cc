@@ -106,7 +106,7 @@ Result<int> run_probes(Session& session, const NodeOptions& options) {
   const bool has_only_raft_secret = settings.is_observer() && settings.security.jwt_secret.empty();
   const std::string& secret = has_only_raft_secret ? settings.raft.secret : settings.security.jwt_secret;
   if (secret.empty())
-    return wrong_usage(translated("security.jwt_secret is not set: give the settings of a node with --config"));
+    return wrong_usage(translated("security.jwt_secret is not set: specify a node's settings file with --config"));
   TRY(std::vector<ProbedServer> servers, servers_to_probe(session, secret));
   Result<> done = probe_all(servers, settings.server.timeout);
   for (ProbedServer& server : servers)

@@ -13,7 +13,7 @@ std::string projection_text(const ProjectionStatus& status) {
                         : translated("revision  {}, {} behind, {:.1f} s\n", status.revision, status.lag_revisions, lag);
   out += status.writing ? translated("written   by this node, the leader\n") : translated("written   by the leader\n");
   if (!status.error.empty()) out += translated("trouble   {}\n", status.error);
-  out += translated("so far    {} batches, {} errors, {} connections; {} times older than before\n", status.batches,
+  out += translated("so far    {} batches, {} errors, {} connections; {} rollbacks detected\n", status.batches,
                     status.errors, status.connects, status.went_back);
   Table endpoints(columns({"SERVER", "ROLE", "REVISION", "TROUBLE"}));
   for (const ProjectionStatus::Endpoint& each : status.endpoints) {

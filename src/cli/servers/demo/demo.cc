@@ -58,7 +58,7 @@ Result<> wait_for_signal(const DeferredSignals& signals, const TemporaryNode& ru
   while (::poll(ends.data(), ends.size(), -1) < 0 && errno == EINTR) {
   }
   if (DeferredSignals::noted() != 0) return {};
-  return fail(Code::unavailable, translated("the node has ended"));
+  return fail(Code::unavailable, translated("the node exited"));
 }
 
 Result<> run_until_signal(Session& session, std::optional<std::uint16_t> port, const DeferredSignals& signals) {
@@ -96,11 +96,11 @@ Result<> run_until_signal(Session& session, std::optional<std::uint16_t> port, c
 
 void add_demo(CLI::App& root, Session& session) {
   auto port = std::make_shared<std::optional<std::uint16_t>>();
-  CLI::App* command = add_command(root, "demo", "Try config-center: a temporary node with an example");
+  CLI::App* command = add_command(root, "demo", "Try config-center: a temporary node with sample data");
   command->add_option("--port", *port, "Port on 127.0.0.1; 0: a free one. Default: 8848, or a free one if it is taken")
       ->type_name("PORT");
   command->footer(examples({
-      "config-center demo                    prints the address of the console; Ctrl-C deletes all its data",
+      "config-center demo                    prints the console URL; Ctrl-C deletes all its data",
       "config-center demo --port 0 -o json   for scripts: prints the address and the password when it is ready",
   }));
   on_run(*command, session, [&session, port]() -> Result<> {

@@ -94,7 +94,7 @@ Result<std::unique_ptr<TemporaryNode>> TemporaryNode::start(std::uint16_t port, 
   std::string message(4096, '\0');
   const ssize_t size = ::read(made->socket_, message.data(), message.size());
   if (size < 0) return node_not_started(std::system_category().message(errno));
-  if (size == 0) return node_not_started(translated("the node has ended"));
+  if (size == 0) return node_not_started(translated("the node exited"));
   message.resize(static_cast<std::size_t>(size));
   if (!message.starts_with(kUrlOfHost)) return node_not_started(message);
   made->url_ = std::move(message);

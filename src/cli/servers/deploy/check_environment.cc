@@ -57,7 +57,7 @@ Result<deploy::Facts> facts_of(const deploy::Topology& topology, const deploy::H
 std::vector<Result<deploy::Facts>> ask_all(const deploy::Topology& topology, bool fix) {
   std::vector<Result<deploy::Facts>> facts(topology.hosts.size());
   const std::size_t count = topology.hosts.size();
-  const Waiting waiting(translated_plural(count, "asking {} host", "asking {} hosts", count));
+  const Waiting waiting(translated_plural(count, "querying {} host", "querying {} hosts", count));
   deploy::in_parallel(topology.hosts, kAtOnce, [&](const deploy::Host& host) {
     facts[static_cast<std::size_t>(&host - topology.hosts.data())] = facts_of(topology, host, fix);
   });

@@ -70,7 +70,7 @@ Result<> write(Session& session, const std::string& topology_file, const std::st
     for (const std::string& each : done.written)
       out += session.dry_run ? translated("would write {}\n", each) : translated("wrote {}\n", each);
     for (const std::string& each : done.kept)
-      out += translated("kept  {}, because you edit this file\n", each);
+      out += translated("kept  {}, because it may contain your edits\n", each);
     return out;
   });
 }

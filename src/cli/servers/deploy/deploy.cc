@@ -44,7 +44,7 @@ Result<std::string> build_package() {
   if (!std::filesystem::exists(script, error))
     return wrong_usage(
         translated("--build must run in the source folder of config-center: script/package is missing here"));
-  const Waiting waiting(translated("building, testing and packing: script/package"));
+  const Waiting waiting(translated("building, testing and packaging: script/package"));
   const SystemClock clock;
   TRY(const ProcessResult finished, run_process({script.string()}, "", {clock, clock.now() + kBuildTimeout}));
   if (!finished.good()) {
@@ -136,7 +136,7 @@ Result<> deploy(Session& session, DeployOptions options) {
 }
 
 void add_skip_site(CLI::App& command, DeployOptions& options) {
-  command.add_option("--skip-site", options.skipped_sites, "Leave out these sites, like those that cannot be reached")
+  command.add_option("--skip-site", options.skipped_sites, "Skip these sites, as if they were unreachable")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("NAME");
@@ -145,7 +145,7 @@ void add_skip_site(CLI::App& command, DeployOptions& options) {
 CLI::Option* add_package(CLI::App& command, DeployOptions& options) {
   return command
       .add_option("--package", options.deployment.package,
-                  "The .deb or .tar.gz of script/package; default: the installed release")
+                  "The .deb or .tar.gz built by script/package; default: the installed release")
       ->check(CLI::ExistingFile)
       ->type_name("FILE");
 }
@@ -169,12 +169,12 @@ void add_deploy_apply(CLI::App& group, Session& session) {
       add_command(group, "apply", "Deploy the topology to its hosts: install or upgrade, configure, start, verify");
   add_topology_option(*command, options->file);
   CLI::Option* package = add_package(*command, *options);
-  command->add_flag("--build", options->build, "Build the package first, with script/package of this folder")
+  command->add_flag("--build", options->build, "Build the package first, with script/package in this folder")
       ->excludes(package);
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
-  command->add_flag("--no-check", options->no_check, "On the first deployment: skip the checks of the hosts");
+  command->add_flag("--no-check", options->no_check, "Skip the host checks on the first deployment");
   command->add_flag("--no-backup", options->no_backup, "Do not back up the nodes' data before an upgrade");
-  command->add_flag("--no-verify", options->no_verify, "Do not verify the installation after the start");
+  command->add_flag("--no-verify", options->no_verify, "Do not verify the installation after it starts");
   command->add_flag("--overwrite", options->deployment.overwrite,
                     "Also replace files that were changed manually; copies are kept");
   add_skip_site(*command, *options);
@@ -185,8 +185,9 @@ void add_deploy_apply(CLI::App& group, Session& session) {
       ->allow_extra_args(false)
       ->check(one_of({"raft", "jwt"}))
       ->type_name("SECRETS");
-  command->add_flag("--end-sessions", options->rotation.end_sessions,
-                    "Remove the previous security.jwt_secret at once, which ends the logins from before its change");
+  command->add_flag(
+      "--end-sessions", options->rotation.end_sessions,
+      "Remove the previous security.jwt_secret immediately, ending sessions that began before the rotation");
   command->footer(examples({"config-center deploy apply --package config-center_1.0.0_amd64.deb",
                             "config-center deploy apply -t prod.yaml", "config-center deploy apply --build",
                             "config-center deploy apply --rotate raft,jwt", "config-center deploy apply -o json"}));

@@ -29,7 +29,7 @@ Result<> list_deployments(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   TRY(const auto records, installation.records.all());
   boost::json::array items;
-  Table table(columns({"NUMBER", "OPERATION", "RELEASE", "BEGAN", "WHO", "STEPS", "RESULT"}));
+  Table table(columns({"NUMBER", "OPERATION", "RELEASE", "STARTED", "WHO", "STEPS", "RESULT"}));
   for (const deploy::Record& record : records) {
     items.push_back(json_of(record));
     table.add(cells(record.number, record.operation, record.release, record.began, record.who, record.outcomes.size(),
@@ -67,10 +67,10 @@ Result<> unlock(Session& session, const DeploymentOptions& options) {
   TRY(const std::string who, deploy::holder(*connection, until));
   if (who.empty())
     return session.print({{"unlocked", false}}, [] { return translated("no operation holds the lock\n"); });
-  TRYV(session.confirm(translated("remove the lock of: {}", translated_phrase(deploy::holder_phrase(who)))));
+  TRYV(session.confirm(translated("remove the lock held by: {}", translated_phrase(deploy::holder_phrase(who)))));
   TRYV(deploy::break_lock(*connection, until));
   return session.print({{"unlocked", true}, {"holder", who}}, [&] {
-    return translated("removed the lock of: {}\n", translated_phrase(deploy::holder_phrase(who)));
+    return translated("removed the lock held by: {}\n", translated_phrase(deploy::holder_phrase(who)));
   });
 }
 
@@ -79,7 +79,7 @@ Result<deploy::KeptBackup> backup_after(const Installation& installation, const 
   TRY(const auto records, installation.records.all());
   Result<deploy::KeptBackup> found =
       fail(Code::not_found,
-           translated("no other release than {} was deployed after {}: there is no backup, and none is needed",
+           translated("no release other than {} was deployed after {}: there is no backup, and none is needed",
                       target.release, target.number));
   for (const std::uint64_t run : deploy::backups_for_rollback(records, target)) {
     found = deploy::find_backup(installation.hosts(), run);
@@ -107,15 +107,15 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
   TRYV(leave_out_sites(session, then));
   Deployment deployment{
       .name = fmt::format("rollback to {}", target.number), .release = target.release, .undo = !options.no_undo};
-  std::string data = translated("the data stay unchanged");
+  std::string data = translated("the data stays unchanged");
   if (options.restore_data) {
     deployment.backup = false;  // the current release may be broken; instead, each node keeps its old data
     TRY(deployment.data, backup_after(now, target));
     TRY(const std::string lost, what_is_lost(now, *deployment.data));
     fmt::print(stderr, "{}\n{}", for_output(lost), kept_access_note());
     data = translated(
-        "the data are restored from backup {} of {}; the changes listed above are lost; the nodes are unavailable "
-        "meanwhile",
+        "the data is restored from backup {} of {}; the changes listed above are lost; the nodes are unavailable "
+        "during the restore",
         deployment.data->name, deployment.data->host);
   }
   TRYV(session.confirm(translated("roll back to deployment {} ({}, {}): settings and program are restored, {}",
@@ -156,7 +156,7 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
   }
   deployment.data->from_other_installation = options.from_other_installation;
   std::string lost = translated(
-      "all current data are lost, and users have the passwords from the backup. Without its encryption key they have "
+      "all current data is lost, and users have the passwords from the backup. Without its encryption key they have "
       "none: then run config-center user reset-password admin on a node");
   if (!options.from_other_installation) {
     const auto changes = what_is_lost(installation, *deployment.data);
@@ -170,8 +170,9 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
   } else {
     fmt::print(stderr, "{}", unknown_access_warning());
   }
-  TRYV(session.confirm(translated("restore backup {} to all nodes of {}: {}; the nodes are unavailable meanwhile",
-                                  deployment.data->name, installation.topology.name, lost)));
+  TRYV(session.confirm(
+      translated("restore backup {} to all nodes of {}: {}; the nodes are unavailable during the restore",
+                 deployment.data->name, installation.topology.name, lost)));
   return deploy_installation(session, installation, deployment);
 }
 
@@ -185,7 +186,7 @@ void add_deployments(CLI::App& group, Session& session) {
   on_run(*command, session, [&session, options] { return list_deployments(session, *options); });
 
   command = add_command(group, "show", "Show the steps of a deployment");
-  command->add_option("number", options->number, "Number of the deployment")
+  command->add_option("number", options->number, "Deployment number")
       ->required()
       ->check(positive())
       ->type_name("NUMBER");
@@ -193,13 +194,12 @@ void add_deployments(CLI::App& group, Session& session) {
   command->footer(examples({"config-center deploy show 1"}));
   on_run(*command, session, [&session, options] { return show_deployment(session, *options); });
 
-  command = add_command(group, "rollback", "Restore the topology and the program of an earlier deployment");
-  command
-      ->add_option("--to", options->number, "Number of the deployment; default: the one before the last successful one")
+  command = add_command(group, "rollback", "Roll back to the topology and binary of an earlier deployment");
+  command->add_option("--to", options->number, "Deployment number; default: the one before the last successful one")
       ->check(positive())
       ->type_name("NUMBER");
   command->add_flag("--restore-data", options->restore_data,
-                    "Also restore the data from before the next release; shows the later changes, which are lost");
+                    "Also restore the data from before the next release; shows which changes will be lost");
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
   add_topology_option(*command, options->file);
   add_yes(*command, session);
@@ -216,10 +216,9 @@ void add_deployments(CLI::App& group, Session& session) {
   command->footer(examples({"config-center deploy backup", "config-center deploy backup /backups -t topology.yaml"}));
   on_run(*command, session, [&session, options] { return back_up(session, *options); });
 
-  command = add_command(group, "restore", "Restore the data of all nodes from a backup, or of none if it fails");
+  command = add_command(group, "restore", "Restore all nodes from a backup; if it fails, none are changed");
   command
-      ->add_option("file", options->backup,
-                   "Backup file, with the encryption key of this installation or not encrypted")
+      ->add_option("file", options->backup, "Backup file, either unencrypted or encrypted with this installation's key")
       ->required()
       ->check(CLI::ExistingFile)
       ->type_name("FILE");
@@ -233,7 +232,7 @@ void add_deployments(CLI::App& group, Session& session) {
                             "config-center deploy restore old.ccbackup --of-another -t new.yaml"}));
   on_run(*command, session, [&session, options] { return restore_deployment(session, *options); });
 
-  command = add_command(group, "unlock", "Remove the lock of an operation that no longer runs");
+  command = add_command(group, "unlock", "Remove a stale lock left by an interrupted operation");
   add_topology_option(*command, options->file);
   add_yes(*command, session);
   command->footer(examples({"config-center deploy unlock", "config-center deploy unlock --yes"}));

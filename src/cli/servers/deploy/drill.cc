@@ -40,7 +40,7 @@ Result<std::vector<drill::Fault>> chosen_faults(const DrillOptions& options, con
                               options.list || options.with_outages || options.topology.empty());
   if (!chosen) return wrong_usage(std::move(chosen).error());
   if (chosen->empty())
-    return wrong_usage(translated("each fault of this installation is an outage: add --with-outages"));
+    return wrong_usage(translated("every fault in this installation causes an outage: add --with-outages"));
   return chosen;
 }
 
@@ -74,19 +74,19 @@ Result<> drill_and_report(Session& session, const DrillOptions& options, drill::
             for (const drill::Problem& each : one.problems)
               tell_progress("  " + translated("FAILED: {}", description_of(each)));
           }};
-  tell_progress(translated("waiting until all is well"));
+  tell_progress(translated("waiting until everything is healthy"));
   TRY(const drill::Report report, drill::run_drill(target, faults, listener, clock));
   TRYV(session.print(report_json(report), [&] { return report_text(report, options.markdown); }));
   TRYV(report.ended);
   if (report.passed()) return {};
-  return fail(Code::conflict, translated("the drill has failed"));
+  return fail(Code::conflict, translated("the drill failed"));
 }
 
 Result<> drill_playground(Session& session, const DrillOptions& options) {
   const auto wait = parse_duration(options.alert_wait);
   if (!wait) return wrong_usage(wait.error());
   if (*wait < 15s)
-    return wrong_usage(translated("--alert-wait must be at least 15s: a failover of Redis can take that long"));
+    return wrong_usage(translated("--alert-wait must be at least 15s: a Redis failover can take that long"));
   TRY(const auto faults, chosen_faults(options, drill::parts_of_playground(kDrillNodes)));
   if (options.list) return session.print(faults_json(faults), [&] { return faults_text(faults); });
   const std::string& kept = options.playground.folder;
@@ -106,7 +106,7 @@ Result<> drill_playground(Session& session, const DrillOptions& options) {
 std::string drill_question(const deploy::Topology& topology, const std::vector<drill::Fault>& faults) {
   const std::vector<std::string> outages = fault_names(faults, true);
   return translated(
-             "break parts of {}, one at a time and for minutes each ({}). Real alerts are sent; publishes, the "
+             "break parts of {}, one at a time and for several minutes each ({}). Real alerts are sent; publishes, the "
              "archive and the copy in Redis can pause",
              topology.name, list_text(fault_names(faults))) +
          (outages.empty() ? translated("; reads continue")
@@ -139,32 +139,31 @@ Result<> drill_installation(Session& session, const DrillOptions& options) {
 void add_drill(CLI::App& group, Session& session) {
   auto options = std::make_shared<DrillOptions>();
   CLI::App* command =
-      add_command(group, "drill", "Break one part at a time, and check what clients notice and which alerts fire");
-  command->add_option("faults", options->faults, "Faults to run; default: all")->type_name("FAULT");
-  command->add_flag("--list", options->list, "List the faults, and break nothing");
+      add_command(group, "drill", "Break one component at a time, and check what clients notice and which alerts fire");
+  command->add_option("faults", options->faults, "Faults to inject; default: all")->type_name("FAULT");
+  command->add_flag("--list", options->list, "List the faults without injecting any");
   command->add_flag("--markdown", options->markdown, "Print the report as a Markdown table");
   CLI::Option* topology =
       command->add_option("-t,--topology", options->topology, "Break this installation; default: a new playground")
           ->type_name("FILE");
-  command->add_flag("--with-outages", options->with_outages, "Installation: also run the faults that stop all reads")
+  command->add_flag("--with-outages", options->with_outages, "Installation: also inject faults that stop all reads")
       ->needs(topology);
   add_yes(*command, session);
-  command->add_option("--alert-wait", options->alert_wait, "Playground: longest time for which an alert is pending")
+  command->add_option("--alert-wait", options->alert_wait, "Playground: maximum time that an alert stays pending")
       ->capture_default_str()
       ->type_name("DURATION")
       ->excludes(topology);
-  command->add_option("--rules", options->rules, "Playground: folder with files *.rules.yml that add or replace rules")
+  command->add_option("--rules", options->rules, "Playground: folder with *.rules.yml files that add or replace rules")
       ->type_name("DIR")
       ->excludes(topology);
-  command->add_option("--folder", options->playground.folder, "Playground: folder that keeps the logs and metrics")
+  command->add_option("--folder", options->playground.folder, "Playground: folder for logs and metrics")
       ->type_name("DIR")
       ->excludes(topology);
-  command->add_flag("--install", options->playground.install, "Install the packages of missing programs (apt-get)")
-      ->excludes(topology);
-  command->footer(
-      examples({"config-center deploy drill                                   all faults, in a playground",
-                "config-center deploy drill --list", "config-center deploy drill leader database -o json",
-                "config-center deploy drill -t topology.yaml node cache       in an installation, after a question"}));
+  command->add_flag("--install", options->playground.install, "Install missing programs (apt-get)")->excludes(topology);
+  command->footer(examples(
+      {"config-center deploy drill                                   all faults, in a playground",
+       "config-center deploy drill --list", "config-center deploy drill leader database -o json",
+       "config-center deploy drill -t topology.yaml node cache       in an installation, after confirmation"}));
   on_run(*command, session, [&session, options] {
     return options->topology.empty() ? drill_playground(session, *options) : drill_installation(session, *options);
   });

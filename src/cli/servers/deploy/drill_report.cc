@@ -59,8 +59,8 @@ boost::json::object result_json(const drill::FaultReport& one) {
 }
 
 std::vector<std::string> report_titles() {
-  return columns({"FAULT", "RESULT", "FAILED READS", "FAILED PUBLISHES", "SLOWEST READ / PUBLISH / WATCH", "WELL AFTER",
-                  "ALERTS"});
+  return columns({"FAULT", "RESULT", "FAILED READS", "FAILED PUBLISHES", "SLOWEST READ / PUBLISH / WATCH",
+                  "RECOVERY TIME", "ALERTS"});
 }
 
 // All cells but that of the alerts.
@@ -113,8 +113,8 @@ std::string report_markdown(const drill::Report& report) {
 
 std::string description_of(const drill::Fault& fault) {
   const std::string hosts = list_text(fault.hosts);
-  if (fault.name == "database-password") return translated("the leader has a wrong password for PostgreSQL");
-  if (fault.name == "cache-password") return translated("the leader has a wrong password for Redis");
+  if (fault.name == "database-password") return translated("the leader has the wrong password for PostgreSQL");
+  if (fault.name == "cache-password") return translated("the leader has the wrong password for Redis");
   if (fault.name == "full-disk") return translated("a node has too little free disk space");
   if (fault.name == "backup") return translated("the leader cannot store its backups");
   if (fault.name == "leader") return translated("the leader is down");
@@ -134,7 +134,7 @@ std::string description_of(const drill::Problem& problem) {
     case drill::Problem::Type::undelivered_alert:
       return translated("the alert {} fired, but did not reach Alertmanager", problem.detail);
     case drill::Problem::Type::wrong_alert:
-      return translated("the alert {} fired, but is not about the broken part", problem.detail);
+      return translated("the alert {} fired, but is unrelated to the broken component", problem.detail);
     case drill::Problem::Type::failed_reads:
       return translated("failed reads: {}", problem.detail);
     case drill::Problem::Type::lost_changes:
@@ -142,14 +142,14 @@ std::string description_of(const drill::Problem& problem) {
     case drill::Problem::Type::stalled:
       return translated("during the fault: {}", translated_error(problem.error));
     case drill::Problem::Type::not_well:
-      return translated("not well after the repair: {}", translated_error(problem.error));
+      return translated("not healthy after the repair: {}", translated_error(problem.error));
   }
   std::unreachable();
 }
 
 std::string alert_text(const drill::FiredAlert& fired) {
   return fmt::format("{} {:.0f} s", fired.alert.text(), in_seconds(fired.after)) +
-         (drill::is_judged(fired.alert) ? "" : translated(", not judged"));
+         (drill::is_judged(fired.alert) ? "" : translated(", not evaluated"));
 }
 
 boost::json::value faults_json(const std::vector<drill::Fault>& faults) {

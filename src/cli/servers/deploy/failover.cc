@@ -39,9 +39,9 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
   TRY(const Installation after, with_text(before, options.file, text));
   TRY(const deploy::Release release, release_of(before, ""));
   TRYV(must_suit_the_systems(session, after.topology, release));
-  TRYV(session.confirm(
-      translated("move the database from {} to {}; the old servers are stopped, and their data are kept",
-                 list_text(deploy::hosts_of(*before.topology.database)), list_text(options.move_to))));
+  TRYV(
+      session.confirm(translated("move the database from {} to {}; the old servers are stopped, and their data is kept",
+                                 list_text(deploy::hosts_of(*before.topology.database)), list_text(options.move_to))));
   const deploy::DesiredState copied = next_state(after, release);
   TRYV(carry_out(session, after, {.name = std::string(kMoveOfDatabase), .release = "", .text = text, .whole = false},
                  copied.run, deploy::database_move(copied, before.topology)));
@@ -55,7 +55,7 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
   if (done) return verify_installation(session, moved);
   return fail(
       done.error().code,
-      translated("{}\nThe database has been moved, also in {}. The command to repeat is: config-center deploy apply",
+      translated("{}\nThe database has been moved, and {} is updated. To finish, run: config-center deploy apply",
                  translated_error(done.error()), options.file));
 }
 
@@ -64,21 +64,20 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
   TRYV(must_not_be_external(before.topology, "database"));
   if (!options.move_to.empty()) return move_database(session, options, before);
   if (!before.topology.database || before.topology.database->replicas.empty())
-    return wrong_usage(translated("the topology has no replica of the database that could become the primary"));
+    return wrong_usage(translated("the topology has no database replica that could become the primary"));
   const std::string old_primary = before.topology.database->primary;
   std::string to = options.to;
   if (to.empty()) {
-    const Waiting waiting(translated("finding the most advanced replica"));
+    const Waiting waiting(translated("finding the most up-to-date replica"));
     TRY(to, deploy::most_advanced_replica(before.hosts(), *before.topology.database));
   }
   TRY(const std::string text, deploy::with_primary(before.text, before.topology, to));
   TRY(Installation after, with_text(before, options.file, text));
   TRYV(leave_out_sites(session, after));
   TRYV(session.confirm(
-      options.lost
-          ? translated("make {} the primary of the database and drop {}: changes that it did not replicate are lost",
-                       to, old_primary)
-          : translated("stop {} and make {} the primary of the database", old_primary, to)));
+      options.lost ? translated("make {} the database primary and drop {}: changes that it did not replicate are lost",
+                                to, old_primary)
+                   : translated("stop {} and make {} the database primary", old_primary, to)));
   const auto last = before.records.last_good();
   if (!last) return fail(last.error());
   const deploy::DesiredState desired = next_state(after, deploy::release_on_hosts(last->release));
@@ -92,7 +91,7 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
   TRYV(write_output_file(options.file, text));
   if (session.output != Output::table) return {};
   return write_output(
-      translated("{} is now the primary, also in {}", to, options.file) +
+      translated("{} is now the primary, and {} is updated", to, options.file) +
       (options.lost
            ? translated("; when {} is available again, make it a replica with: config-center deploy apply", old_primary)
            : "") +
@@ -103,7 +102,7 @@ Result<> failover_cache(Session& session, const FailoverOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   TRYV(must_not_be_external(installation.topology, "cache"));
   if (!installation.topology.cache || installation.topology.cache->sentinels.empty())
-    return wrong_usage(translated("the topology has no Sentinels, which a failover of the cache requires"));
+    return wrong_usage(translated("the topology has no Sentinels, which a cache failover requires"));
   TRYV(session.confirm(translated("let the Sentinels promote another Redis to primary")));
   const deploy::Run run{.number = installation.records.next_number()};
   return carry_out(session, installation,
@@ -115,13 +114,13 @@ Result<> failover_cache(Session& session, const FailoverOptions& options) {
 
 void add_failover(CLI::App& parent, Session& session) {
   auto options = std::make_shared<FailoverOptions>();
-  CLI::App* group = add_command(parent, "failover", "Promote another host to primary of the database or the cache")
-                        ->require_subcommand(1);
+  CLI::App* group =
+      add_command(parent, "failover", "Promote another host to database or cache primary")->require_subcommand(1);
   group->footer(examples({"config-center deploy failover database", "config-center deploy failover cache --yes"}));
 
   CLI::App* command = add_command(*group, "database", "PostgreSQL: the old primary becomes a replica");
-  command->add_option("--to", options->to, "Replica to promote; default: the most advanced one")->type_name("HOST");
-  command->add_flag("--lost", options->lost, "The host of the old primary is permanently lost: continue without it");
+  command->add_option("--to", options->to, "Replica to promote; default: the most up-to-date one")->type_name("HOST");
+  command->add_flag("--lost", options->lost, "Continue without the old primary, whose host is permanently lost");
   command
       ->add_option("--move-to", options->move_to,
                    "Move the database to hosts with a newer PostgreSQL: the primary, then its replicas")

@@ -71,8 +71,8 @@ Result<> destroy(Session& session, const HostsOptions& options) {
     auto answer = ask(
         options.keep_data
             ? translated_plural(
-                  hosts, "This stops {} on {} host and removes its files; data are kept. To continue, type its name: ",
-                  "This stops {} on {} hosts and removes its files; data are kept. To continue, type its name: ", name,
+                  hosts, "This stops {} on {} host and removes its files; data is kept. To continue, type its name: ",
+                  "This stops {} on {} hosts and removes its files; data is kept. To continue, type its name: ", name,
                   hosts)
             : translated_plural(
                   hosts,
@@ -140,7 +140,7 @@ Result<> diagnose(Session& session, const HostsOptions& options) {
                             each.release, each.who, each.result);
     TRYV(write_file(work / "deployments.txt", output, 0600));
     TRYV(write_file(work / "topology.yaml", deploy::without_secrets(installation.text, installation.topology), 0600));
-    Progress progress(translated("asking"), hosts.size());
+    Progress progress(translated("querying"), hosts.size());
     for (const deploy::Host& host : hosts) {
       const auto found = deploy::connect(installation.topology, host)
                              ->run(deploy::as_root(diagnosis(installation, host)),
@@ -178,7 +178,7 @@ void add_hosts(CLI::App& group, Session& session) {
   auto options = std::make_shared<HostsOptions>();
   CLI::App* command = add_command(group, "exec", "Run a command on the hosts of an installation");
   command->add_option("command", options->words, "Command, after --")->required()->type_name("COMMAND");
-  command->add_flag("--root", options->root, "As root");
+  command->add_flag("--root", options->root, "Run as root");
   add_hosts_option(*command, *options);
   command->footer(examples(
       {"config-center deploy exec -- uptime", "config-center deploy exec --host db1 --root -- 'journalctl -n 5'"}));
@@ -194,7 +194,7 @@ void add_hosts(CLI::App& group, Session& session) {
   on_run(*command, session, [&session, options] { return diagnose(session, *options); });
 
   command = add_command(group, "destroy", "Stop an installation and remove it from its hosts; packages are kept");
-  command->add_option("--name", options->name, "Name of the installation, to confirm without a question")
+  command->add_option("--name", options->name, "Name of the installation, to skip the confirmation prompt")
       ->type_name("NAME");
   command->add_flag("--keep-data", options->keep_data, "Keep the data of the nodes, PostgreSQL, Redis and Prometheus");
   add_topology_option(*command, options->file);

@@ -90,12 +90,12 @@ std::string failure_of(const deploy::ExecutionResult& carried, bool undo) {
     not_undone = not_undone || each.state == State::undo_failed;
   }
   if (not_undone)
-    return why + translated(
-                     "\n"
-                     "some steps could not be undone, see above: fix the problem, then repeat the command to continue");
+    return why +
+           translated(
+               "\nsome steps could not be undone, see above: fix the problem, then rerun the command to continue");
   if (undone) return why + translated("\nall steps were undone; packages and users are kept");
-  return why + (undo ? translated("\nno steps had to be undone; repeat the command to continue")
-                     : translated("\nthe finished steps were not undone; repeat the command to continue"));
+  return why + (undo ? translated("\nno steps had to be undone; rerun the command to continue")
+                     : translated("\nthe finished steps were not undone; rerun the command to continue"));
 }
 
 }  // namespace
@@ -144,7 +144,8 @@ Result<deploy::Release> release_of(const Installation& installation, const std::
   if (!release.empty()) return deployed_release(installation, release);
   const auto last = installation.records.last_good();
   if (last && !last->release.empty()) return deployed_release(installation, last->release);
-  return wrong_usage(translated("this is the first deployment: give the package from script/package with --package"));
+  return wrong_usage(
+      translated("this is the first deployment: specify the package from script/package with --package"));
 }
 
 Result<> leave_out_sites(Session& session, Installation& installation, const std::vector<std::string>& skipped) {
@@ -169,7 +170,7 @@ Result<> leave_out_sites(Session& session, Installation& installation, const std
     if (!site.left_out) continue;
     if (error != unreachable.end()) session.add_notice(translated_error(error->second));
     session.add_notice(translated(
-        "the site {} was left out; to bring it up to date, run config-center deploy apply when it is available",
+        "the site {} was skipped; to bring it up to date, run config-center deploy apply when it is available",
         site.name));
   }
   return {};
@@ -208,11 +209,11 @@ Result<> must_know_of_plain_http(const Installation& installation) {
   const auto last = installation.records.last_good();
   if (!tls.enabled || tls.plain_http != deploy::Tls::PlainHttp::not_said || !last || last->tls) return {};
   return fail(Code::conflict,
-              translated("this installation used plain HTTP until now, and will use TLS. Set in topology.yaml how to "
-                         "treat clients that still use plain HTTP:\n"
+              translated("this installation used plain HTTP until now, and will use TLS. Specify in topology.yaml how "
+                         "to treat clients that still use plain HTTP:\n"
                          "  security: {{tls: {{plain_http: serve}}}}    they continue to work; change it to refuse "
                          "when all clients use https\n"
-                         "  security: {{tls: {{plain_http: refuse}}}}   they get an error that names https\n"
+                         "  security: {{tls: {{plain_http: refuse}}}}   they get an error that points to https\n"
                          "  security: {{tls: {{enabled: false}}}}       TLS stays disabled; passwords and configs are "
                          "sent in plain text\n"
                          "Clients that read Redis directly without TLS need components.cache.tls: false"));
@@ -225,7 +226,7 @@ Result<> must_complete_failover(const Installation& installation) {
   const auto& database = installation.topology.database;
   if (promoted.empty() || !database || database->primary == promoted) return {};
   return fail(Code::conflict,
-              translated("{0} is already the primary of PostgreSQL, but the failover was not completed. Complete it "
+              translated("{0} is already the PostgreSQL primary, but the failover was not completed. Complete it "
                          "first, with the same options: config-center deploy failover database --to {0}",
                          promoted));
 }
@@ -236,7 +237,7 @@ Result<> must_be_up_to_date(const Installation& installation, const Operation& o
   const deploy::Records& records = installation.records;
   if (records.next_number() == run.number && (!operation.whole || records.latest() == installation.latest_record))
     return {};
-  return fail(Code::conflict, translated("another operation has run in the meantime: repeat the command"));
+  return fail(Code::conflict, translated("another operation ran in the meantime: rerun the command"));
 }
 
 Result<> carry_out(Session& session, const Installation& installation, const Operation& operation,
@@ -321,12 +322,11 @@ Result<> must_keep_the_archive(const Installation& installation) {
     const Path file = installation.records.topology_of(record.number);
     const auto before = deploy::read_topology(read_file(file).value_or(""), file.string());
     if (!before || !before->database || database->primary == before->database->primary) break;
-    return fail(
-        Code::conflict,
-        translated("the primary of the database is {1}, and {0} may not have the archive. Leave {1} in the "
-                   "topology, and run config-center deploy failover database with --to {0} for a replica, or else "
-                   "with --move-to {0}. To deploy anyway, use --no-check",
-                   database->primary, before->database->primary));
+    return fail(Code::conflict,
+                translated("the database primary is {1}, and {0} may not have the archive. Leave {1} in the topology, "
+                           "and run config-center deploy failover database with --to {0} for a replica, or else with "
+                           "--move-to {0}. To deploy anyway, use --no-check",
+                           database->primary, before->database->primary));
   }
   return {};
 }
@@ -382,7 +382,7 @@ Result<> print_findings(Session& session, const std::vector<deploy::CheckResult>
 
 Result<std::vector<deploy::Outcome>> plan_of(const Installation& installation, const deploy::Stages& stages) {
   const std::size_t count = installation.topology.hosts.size();
-  const Waiting waiting(translated_plural(count, "looking at {} host", "looking at {} hosts", count));
+  const Waiting waiting(translated_plural(count, "inspecting {} host", "inspecting {} hosts", count));
   return deploy::plan(installation.hosts(), deploy::without_left_out_sites(installation.topology, stages));
 }
 

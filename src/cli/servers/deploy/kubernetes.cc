@@ -55,7 +55,7 @@ void add_kubernetes(CLI::App& parent, Session& session) {
   secret->add_option("--label", options->labels, "Label of a new Secret; may be repeated")
       ->allow_extra_args(false)
       ->type_name("NAME=VALUE");
-  secret->add_option("--namespace", options->namespace_name, "Kubernetes namespace (default: that of the pod)")
+  secret->add_option("--namespace", options->namespace_name, "Kubernetes namespace (default: the pod's namespace)")
       ->type_name("NAME");
   secret->footer(
       examples({"config-center deploy kubernetes secret config-center --key jwt_secret --key encryption_key"}));

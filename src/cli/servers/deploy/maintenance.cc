@@ -102,7 +102,7 @@ Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
     fmt::print(stderr, "{}", for_output(text_of(outcomes)));
     TRYV(session.confirm(translated_plural(
         outcomes.size(), "update packages on {} host; services restart if their packages require it",
-        "update packages on {} hosts, one host after the other; services restart if their packages require it",
+        "update packages on {} hosts, one host at a time; services restart if their packages require it",
         outcomes.size())));
   }
   std::vector<std::string> hosts(outcomes.size());
@@ -120,7 +120,7 @@ Result<> maintenance_status(Session& session, const MaintenanceOptions& options)
   const deploy::Run run{.number = installation.records.next_number()};
   TRY(const auto outcomes, due(installation, options, run));
   boost::json::array runs;
-  Table table(columns({"NUMBER", "BEGAN", "WHO", "STEPS", "RESULT"}));
+  Table table(columns({"NUMBER", "STARTED", "WHO", "STEPS", "RESULT"}));
   for (const deploy::Record& each : records) {
     if (each.operation != kName) continue;
     runs.push_back(json_of(each));
@@ -169,11 +169,11 @@ Result<> maintenance_schedule(Session& session, const MaintenanceOptions& option
 
 void add_maintenance(CLI::App& parent, Session& session) {
   auto options = std::make_shared<MaintenanceOptions>();
-  CLI::App* group = add_command(parent, "maintenance", "Maintenance of an installation")->require_subcommand(1);
+  CLI::App* group = add_command(parent, "maintenance", "Maintain an installation")->require_subcommand(1);
   group->footer(
       examples({"config-center deploy maintenance status", "config-center deploy maintenance run --dry-run"}));
   const auto add_tasks = [&](CLI::App& command) {
-    command.add_option("--only", options->tasks, "Only these")
+    command.add_option("--only", options->tasks, "Run only these tasks")
         ->delimiter(',')
         ->check(one_of({"status", "databases", "cleaning", "updates"}))
         ->type_name("TASKS");

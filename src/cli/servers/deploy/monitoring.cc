@@ -23,15 +23,15 @@ Result<> render(Session& session, const Rendering& options) {
 
 void add_monitoring(CLI::App& parent, Session& session) {
   CLI::App* group =
-      add_command(parent, "monitoring", "Create and test the files of Prometheus, Alertmanager and Grafana")
+      add_command(parent, "monitoring", "Generate and test the Prometheus, Alertmanager and Grafana configuration")
           ->require_subcommand(1);
   group->footer(
       examples({"config-center deploy monitoring check", "config-center deploy monitoring test-alert operators"}));
 
   auto options = std::make_shared<Rendering>();
-  CLI::App* command = add_command(
-      *group, "render",
-      "Write the monitoring files of each host to a folder: settings, targets, rules, receivers, dashboards");
+  CLI::App* command =
+      add_command(*group, "render",
+                  "Write each host's monitoring files to a folder: settings, targets, rules, receivers, dashboards");
   add_topology_option(*command, options->file);
   command
       ->add_option("-o,--folder", options->folder,

@@ -24,7 +24,7 @@ Result<> check_monitoring(Session& session, const std::string& file) {
   const SystemClock clock;
   TRY(const std::vector<deploy::CheckResult> findings,
       deploy::check_monitoring(topology, work.path(), {clock, clock.now() + kProgramsTimeout}));
-  if (findings.empty()) return wrong_usage(translated("{} has neither Prometheus nor Alertmanager nor Grafana", file));
+  if (findings.empty()) return wrong_usage(translated("{} has no Prometheus, Alertmanager or Grafana", file));
   TRYV(print_findings(session, findings, true));
   const auto untested = std::ranges::find(findings, deploy::Verdict::not_tested, &deploy::CheckResult::verdict);
   if (untested != findings.end()) return fail(Code::not_found, translated_phrase(untested->message));
@@ -35,7 +35,7 @@ Result<> check_monitoring(Session& session, const std::string& file) {
 
 void add_monitoring_check(CLI::App& group, Session& session) {
   auto file = std::make_shared<std::string>("topology.yaml");
-  CLI::App* command = add_command(group, "check", "Validate the files of monitoring with promtool and amtool");
+  CLI::App* command = add_command(group, "check", "Validate the monitoring files with promtool and amtool");
   add_topology_option(*command, *file);
   command->footer(examples(
       {"config-center deploy monitoring check", "config-center deploy monitoring check -t prod.yaml -o json"}));

@@ -20,7 +20,7 @@ Result<MonitoringServer> prometheus_of(const PrometheusQuery& query) {
   if (!query.url.empty()) return MonitoringServer{.url = query.url};
   TRY(const deploy::Topology topology, read_topology_file(query.file));
   if (!topology.prometheus)
-    return wrong_usage(translated("{} has no Prometheus: give its address with --prometheus", query.file));
+    return wrong_usage(translated("{} has no Prometheus: specify its address with --prometheus", query.file));
   return monitoring_server(query.file, topology, topology.prometheus->host, topology.prometheus->port);
 }
 
@@ -73,11 +73,10 @@ Result<> query_prometheus(Session& session, const PrometheusQuery& query) {
 
 void add_monitoring_query(CLI::App& group, Session& session) {
   auto query = std::make_shared<PrometheusQuery>();
-  CLI::App* command = add_command(group, "query", "Show the current result of a query from the running Prometheus");
-  command->add_option("query", query->expression, "Query in PromQL")->required()->type_name("QUERY");
+  CLI::App* command = add_command(group, "query", "Run a query against the installation's Prometheus");
+  command->add_option("query", query->expression, "PromQL query")->required()->type_name("QUERY");
   add_topology_option(*command, query->file);
-  command->add_option("--prometheus", query->url, "Address of a Prometheus, instead of the topology's")
-      ->type_name("URL");
+  command->add_option("--prometheus", query->url, "Prometheus address; overrides the topology")->type_name("URL");
   command->footer(examples(
       {"config-center deploy monitoring query ALERTS", "config-center deploy monitoring query 'up == 0' -t prod.yaml",
        "config-center deploy monitoring query config_center_watchers --prometheus http://127.0.0.1:9090"}));

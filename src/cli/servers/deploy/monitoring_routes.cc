@@ -49,7 +49,7 @@ Result<> routes(Session& session, Routing options) {
   TRY(const std::vector<std::string> receivers,
       deploy::receivers_of(path, options.labels, {clock, clock.now() + kAmtoolTimeout}));
   boost::json::array output;
-  Table table(columns({"RECEIVER", "TOLD BY"}));
+  Table table(columns({"RECEIVER", "NOTIFIED VIA"}));
   for (const std::string& receiver : receivers) {
     TRY(const auto ways, deploy::receiver_types(settings, receiver));
     std::vector<std::string> names;
@@ -58,7 +58,7 @@ Result<> routes(Session& session, Routing options) {
     boost::json::array by(names.begin(), names.end());
     output.push_back({{"receiver", receiver}, {"by", std::move(by)}});
     table.add(
-        {receiver, names.empty() ? translated("none: alerts are only on Alertmanager's page") : list_text(names)});
+        {receiver, names.empty() ? translated("none: alerts appear only in the Alertmanager UI") : list_text(names)});
   }
   return session.print(
       {{"labels", boost::json::array(options.labels.begin(), options.labels.end())}, {"receivers", std::move(output)}},
@@ -69,8 +69,8 @@ Result<> routes(Session& session, Routing options) {
 
 void add_monitoring_routes(CLI::App& group, Session& session) {
   auto options = std::make_shared<Routing>();
-  CLI::App* command = add_command(group, "routes", "Show the receivers of an alert with these labels");
-  command->add_option("labels", options->labels, "NAME=VALUE; the label of the installation is added automatically")
+  CLI::App* command = add_command(group, "routes", "Show which receivers get an alert with these labels");
+  command->add_option("labels", options->labels, "NAME=VALUE; the installation's label is added automatically")
       ->type_name("LABEL");
   add_topology_option(*command, options->file);
   command->add_option("--settings", options->settings, "An alertmanager.yml, instead of the topology's")

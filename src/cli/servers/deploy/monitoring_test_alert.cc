@@ -35,7 +35,7 @@ Result<Place> place_of_test(const Test& test) {
   if (!test.url.empty()) return Place{.server = {.url = test.url}};
   TRY(const deploy::Topology topology, read_topology_file(test.file));
   if (!topology.alertmanager)
-    return wrong_usage(translated("{} has no Alertmanager: give its address with --alertmanager", test.file));
+    return wrong_usage(translated("{} has no Alertmanager: specify its address with --alertmanager", test.file));
   TRY(auto server, monitoring_server(test.file, topology, topology.alertmanager->host, topology.alertmanager->port));
   return Place{.server = std::move(server), .installation = topology.name};
 }
@@ -82,8 +82,8 @@ Result<> must_arrive(MonitoringClient& alertmanager, const Ways& ways, const Not
       return fail(
           Code::unavailable,
           failed.empty()
-              ? translated("no notification was sent by {} yet: is the alert silenced?", list_text(missing))
-              : translated("sending by {} failed: see Alertmanager's log (journalctl -u prometheus-alertmanager)",
+              ? translated("no notification has been sent via {} yet: is the alert silenced?", list_text(missing))
+              : translated("sending via {} failed: see Alertmanager's log (journalctl -u prometheus-alertmanager)",
                            list_text(failed)));
     }
     std::this_thread::sleep_for(kLookAgain);
@@ -115,7 +115,7 @@ Result<> test_alert(Session& session, const Test& test) {
   return session.print(
       {{"receiver", test.receiver}, {"alertmanager", place.server.url}, {"by", by}, {"test", alert.id}}, [&] {
         return translated(
-            "sent to {} by {}. The alert ends in a minute; receivers with send_resolved get another notification "
+            "sent to {} via {}. The alert resolves in a minute; receivers with send_resolved get another notification "
             "then\n",
             test.receiver, list_text(names));
       });
@@ -130,8 +130,7 @@ void add_monitoring_test_alert(CLI::App& group, Session& session) {
       ->required()
       ->type_name("RECEIVER");
   add_topology_option(*command, test->file);
-  command->add_option("--alertmanager", test->url, "Address of an Alertmanager, instead of the topology's")
-      ->type_name("URL");
+  command->add_option("--alertmanager", test->url, "Alertmanager address; overrides the topology")->type_name("URL");
   command->add_option("--timeout", test->timeout, "Maximum time to wait")->capture_default_str()->type_name("DURATION");
   command->footer(examples({"config-center deploy monitoring test-alert operators",
                             "config-center deploy monitoring test-alert on-call -t prod.yaml -o json",

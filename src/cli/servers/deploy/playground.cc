@@ -179,8 +179,8 @@ Result<> run_until_signal(Session& session, const pg::Site& site, const pg::Fold
 
 Result<> run_playground(Session& session, const PlaygroundOptions& options) {
   if (options.nodes && (*options.nodes % 2 == 0 || *options.nodes > kMaxNodes))
-    return wrong_usage(
-        translated("--nodes must be an odd number up to {}: an even number tolerates no more failures", kMaxNodes));
+    return wrong_usage(translated(
+        "--nodes must be an odd number up to {}: an even number tolerates no additional failures", kMaxNodes));
   const SystemClock clock;
   TRY(const pg::Folder folder,
       options.folder.empty() ? pg::Folder::make_temporary() : pg::Folder::keep(options.folder));
@@ -211,16 +211,16 @@ void add_playground(CLI::App& group, Session& session) {
   command->add_flag("--full", options->full,
                     "Also run HAProxy, PostgreSQL, Redis with Sentinels, Prometheus and Alertmanager; exporters and "
                     "Grafana if installed");
-  command->add_flag("--install", options->install, "Install the packages of missing programs (apt-get)");
+  command->add_flag("--install", options->install, "Install missing programs (apt-get)");
   command->add_option("--port-base", options->port_base, "First port; default: free ports")
       ->check(between(1024, 65000))
       ->type_name("PORT");
-  command->add_option("--folder", options->folder, "Folder that keeps all data for the next start")->type_name("DIR");
+  command->add_option("--folder", options->folder, "Folder to keep data in between runs")->type_name("DIR");
   command->footer(
       examples({"config-center deploy playground                            three nodes on free ports",
-                "config-center deploy playground --full --port-base 20000   all of an installation",
-                "config-center deploy playground --full --folder ./play     kept, and continued",
-                "config-center deploy playground --nodes 1 -o json          prints its addresses for programs"}));
+                "config-center deploy playground --full --port-base 20000   a complete installation",
+                "config-center deploy playground --full --folder ./play     keeps its data between runs",
+                "config-center deploy playground --nodes 1 -o json          prints its addresses for scripts"}));
   on_run(*command, session, [&session, options] { return run_playground(session, *options); });
 }
 

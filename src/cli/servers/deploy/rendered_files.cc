@@ -27,7 +27,7 @@ Result<> write_rendered(Session& session, const std::string& folder, const std::
   }
   return session.print({{"folder", folder}, {"files", output}}, [&] {
     return table.to_text() + "\n" +
-           translated_plural(output.size(), "wrote {} file below {}\n", "wrote {} files below {}\n", output.size(),
+           translated_plural(output.size(), "wrote {} file under {}\n", "wrote {} files under {}\n", output.size(),
                              folder);
   });
 }

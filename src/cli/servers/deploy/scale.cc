@@ -27,7 +27,7 @@ Result<> scale(Session& session, const ScaleOptions& options, bool out) {
   if (!after) return wrong_usage(std::move(after).error());
   TRYV(leave_out_sites(session, *after));
   if (!out) {
-    TRYV(session.confirm(translated("remove {} from {}; their data are kept", list_text(options.hosts), list)));
+    TRYV(session.confirm(translated("remove {} from {}; their data is kept", list_text(options.hosts), list)));
   }
   TRYV(deploy_installation(session, *after, {.name = out ? "scale out" : "scale in", .verify = false}));
   // Before the verification: if that fails, the next deployment must not undo the change.

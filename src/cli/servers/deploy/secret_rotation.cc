@@ -48,8 +48,8 @@ Result<> must_be_generated(const deploy::Topology& topology, const std::string& 
   for (const std::string setting : {secret == "raft" ? "raft.secret" : "security.jwt_secret",
                                     secret == "raft" ? "raft.previous_secret" : "security.previous_jwt_secret"}) {
     if (given_values(topology, setting).empty() && given_values(topology, setting + "_file").empty()) continue;
-    return wrong_usage(
-        translated("the topology sets {}: change it there, in the steps of docs/operators/security.md", setting));
+    return wrong_usage(translated(
+        "the topology sets {}: change it there, following the steps in docs/operators/security.md", setting));
   }
   return {};
 }
@@ -67,7 +67,7 @@ Result<> begin_rotation(const Installation& installation, const Rotation& rotati
   TRYV(installation.records.last_good());
   if (const auto sites = left_out_sites(installation.topology); !sites.empty()) {
     return fail(Code::unavailable,
-                translated("no secret was changed, because these sites could not connect afterwards: {}. Repeat the "
+                translated("no secret was changed, because these sites could not connect afterward: {}. Rerun the "
                            "command when they can be reached, or remove them from the topology",
                            list_text(sites)));
   }
@@ -81,8 +81,8 @@ Result<> begin_rotation(const Installation& installation, const Rotation& rotati
     if (!has_ended) {
       TRY(const Wall until, jwt.waits_until());
       return fail(Code::conflict,
-                  translated("security.jwt_secret was already changed, and logins from before are valid until {}. "
-                             "Wait until then, or add --end-sessions; to finish an interrupted change, omit --rotate",
+                  translated("security.jwt_secret was already changed, and earlier logins are valid until {}. Wait "
+                             "until then, or add --end-sessions; to finish an interrupted change, omit --rotate",
                              time_text(until)));
     }
   }
@@ -100,8 +100,8 @@ Result<bool> advance_rotation(Session& session, const Installation& deployed, co
   if (const auto sites = left_out_sites(deployed.topology);
       !sites.empty() && (is_under_way(raft) || is_under_way(jwt))) {
     return fail(Code::unavailable,
-                translated("the rest is deployed, but the change of secrets waits for these sites: {}. The old and the "
-                           "new secrets are valid until config-center deploy apply reaches them",
+                translated("the rest is deployed, but the secret rotation is waiting for these sites: {}. The old and "
+                           "the new secrets are valid until config-center deploy apply reaches them",
                            list_text(sites)));
   }
   // Another command may have gone to a phase that these nodes do not have yet.

@@ -64,7 +64,7 @@ Result<> services_status(Session& session, const ServicesOptions& options) {
   std::vector<deploy::CheckResult> findings;
   {
     const std::size_t count = installation.topology.hosts.size();
-    const Waiting waiting(translated_plural(count, "asking {} host", "asking {} hosts", count));
+    const Waiting waiting(translated_plural(count, "querying {} host", "querying {} hosts", count));
     findings = deploy::verify(installation.hosts(), probes);
   }
   boost::json::array items;
@@ -164,22 +164,22 @@ CLI::App* add(CLI::App& root, const std::string& name, const std::string& what, 
 
 void add_services(CLI::App& group, Session& session) {
   auto options = std::make_shared<ServicesOptions>();
-  CLI::App* command = add(group, "status", "Show whether the services of an installation run and are ready", *options);
+  CLI::App* command = add(group, "status", "Show whether an installation's services are running and ready", *options);
   command->footer(
       examples({"config-center deploy status", "config-center deploy status --component app,database -o json"}));
   on_run(*command, session, [&session, options] { return services_status(session, *options); });
 
-  command = add(group, "start", "Start services of an installation in the order of their dependencies", *options);
+  command = add(group, "start", "Start an installation's services in dependency order", *options);
   command->footer(examples({"config-center deploy start", "config-center deploy start --host app1"}));
   on_run(*command, session, [&session, options] { return change(session, *options, Change::start); });
 
-  command = add(group, "stop", "Stop services of an installation, in reverse order", *options);
+  command = add(group, "stop", "Stop an installation's services in reverse order", *options);
   add_yes(*command, session);
   command->footer(
       examples({"config-center deploy stop --yes", "config-center deploy stop --component app --host app1"}));
   on_run(*command, session, [&session, options] { return change(session, *options, Change::stop); });
 
-  command = add(group, "restart", "Restart services of an installation, one host after the other", *options);
+  command = add(group, "restart", "Restart an installation's services, one host at a time", *options);
   command->footer(
       examples({"config-center deploy restart --component app", "config-center deploy restart --host lb1"}));
   on_run(*command, session, [&session, options] { return change(session, *options, Change::restart); });
@@ -188,8 +188,8 @@ void add_services(CLI::App& group, Session& session) {
   command->footer(examples({"config-center deploy reload --component app", "config-center deploy reload --host lb1"}));
   on_run(*command, session, [&session, options] { return change(session, *options, Change::reload); });
 
-  command = add(group, "logs", "Print the newest lines of the logs of an installation's services", *options);
-  command->add_option("-n,--lines", options->lines, "Number of lines for each service")
+  command = add(group, "logs", "Print recent logs from an installation's services", *options);
+  command->add_option("-n,--lines", options->lines, "Number of lines per service")
       ->check(positive())
       ->capture_default_str();
   command->footer(

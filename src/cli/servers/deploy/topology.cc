@@ -78,7 +78,7 @@ Result<> init(Session& session, const TopologyOptions& options) {
   std::error_code error;
   if (std::filesystem::exists(options.file, error)) {
     return fail(Code::already_exists,
-                translated("{} already exists: give another file with -t, or - to print", options.file));
+                translated("{} already exists: specify another file with -t, or - to print", options.file));
   }
   TRYV(write_file(options.file, text));
   return session.print({{"file", options.file}, {"template", options.from}}, [&] {
@@ -110,8 +110,8 @@ Result<> check_topology(Session& session, const TopologyOptions& options) {
   }
   if (std::ranges::any_of(sites, [](const auto& site) { return site.load_balancer && !uses_proxy_protocol(site); })) {
     notes.push_back(boost::json::string(
-        translated("the nodes will see all clients with the address of a load balancer: give the load balancers by IP "
-                   "address, or add their addresses to server.trusted_proxies in components.app.settings")));
+        translated("the nodes will see all clients with the address of a load balancer: specify the load balancers by "
+                   "IP address, or add their addresses to server.trusted_proxies in components.app.settings")));
   }
   return session.print(
       {{"name", topology.name}, {"hosts", topology.hosts.size()}, {"components", components}, {"warnings", notes}},
@@ -150,7 +150,7 @@ void add_topology(CLI::App& parent, Session& session) {
       examples({"config-center deploy topology init --template three", "config-center deploy topology check"}));
 
   CLI::App* command = add_with_file(*group, "init", "Create a topology from an example", *options);
-  command->add_option("--template", options->from, "Which one")
+  command->add_option("--template", options->from, "Template to start from")
       ->check(one_of({"single", "three", "full", "sites"}))
       ->capture_default_str()
       ->type_name("NAME");
@@ -164,8 +164,8 @@ void add_topology(CLI::App& parent, Session& session) {
       examples({"config-center deploy topology check", "config-center deploy topology check -t prod.yaml -o json"}));
   on_run(*command, session, [&session, options] { return check_topology(session, *options); });
 
-  command = add_with_file(*group, "render", "Write the files of each host to a local folder", *options);
-  command->add_option("folder", options->folder, "Where")->required()->type_name("FOLDER");
+  command = add_with_file(*group, "render", "Write each host's files to a local folder", *options);
+  command->add_option("folder", options->folder, "Output folder")->required()->type_name("FOLDER");
   command->footer(examples({"config-center deploy topology render ./rendered",
                             "config-center deploy topology render ./rendered -t prod.yaml"}));
   on_run(*command, session, [&session, options] { return render(session, *options); });

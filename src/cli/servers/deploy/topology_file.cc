@@ -40,10 +40,9 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
     if (std::ranges::find(known, name) != known.end()) continue;
     const std::string_view near = closest_match(name, known);
     return wrong_usage(
-        near.empty()
-            ? translated("{}: unknown setting \"{}\" of a node; to list all: config-center node settings reference",
-                         file, name)
-            : translated("{}: unknown setting \"{}\" of a node; did you mean \"{}\"?", file, name, near));
+        near.empty() ? translated("{}: unknown node setting \"{}\"; to list all: config-center node settings reference",
+                                  file, name)
+                     : translated("{}: unknown node setting \"{}\"; did you mean \"{}\"?", file, name, near));
   }
   return {};
 }
@@ -51,14 +50,14 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
 }  // namespace
 
 void add_topology_option(CLI::App& command, std::string& file) {
-  command.add_option("-t,--topology", file, "The file")->capture_default_str()->type_name("FILE");
+  command.add_option("-t,--topology", file, "Topology file")->capture_default_str()->type_name("FILE");
 }
 
 Result<deploy::Topology> read_topology_file(const std::string& file) {
   auto text = read_file(file);
   if (!text && text.error().code == Code::not_found) {
     return wrong_usage(
-        translated("there is no {}: create one with config-center deploy topology init, or give yours with -t", file));
+        translated("{} not found: create one with config-center deploy topology init, or specify yours with -t", file));
   }
   if (!text) return wrong_usage(std::move(text).error());
   auto topology = deploy::read_topology(*text, file);

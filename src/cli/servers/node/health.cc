@@ -63,11 +63,10 @@ Result<int> health(Session& session, const Asked& asked) {
 }  // namespace
 
 void add_health(CLI::App& group, Session& session) {
-  CLI::App* command = add_command(group, "health", "Check whether a server is alive or ready; needs no login");
+  CLI::App* command = add_command(group, "health", "Check whether a server is alive or ready; no login required");
   auto asked = std::make_shared<Asked>();
-  command->add_flag("--ready", asked->ready,
-                    "Check whether it serves reads, which it does not while it starts or stops");
-  command->add_flag("--for-writes", asked->for_writes, "Also check whether changes are possible");
+  command->add_flag("--ready", asked->ready, "Check whether it is serving reads; fails during startup and shutdown");
+  command->add_flag("--for-writes", asked->for_writes, "Also check whether it accepts changes");
   command->footer(
       examples({"config-center node health", "config-center node health --ready --server http://10.0.0.2:8848",
                 "config-center node health --for-writes -o json"}));

@@ -23,7 +23,7 @@ Result<> node_maintenance(Session& session, const NodeOptions& options) {
   boost::json::array removed;
   std::string text =
       translated("state: {}, of which {} unused\n", format_size(found.after.bytes), format_size(found.after.unused));
-  if (session.dry_run && gives_back) text += translated("  unused space will be released\n");
+  if (session.dry_run && gives_back) text += translated("  unused space will be reclaimed\n");
   for (const node::Leftover& each : found.removed) {
     removed.push_back(
         {{"path", each.path.string()}, {"bytes", each.bytes}, {"why", sentence_of(each.why, ErrorLanguage::english)}});
@@ -44,7 +44,7 @@ Result<> node_maintenance(Session& session, const NodeOptions& options) {
 void add_node_maintenance(CLI::App& group, Session& session) {
   auto options = std::make_shared<NodeOptions>();
   CLI::App* command =
-      add_command(group, "maintenance", "Release unused space in the data folder, and remove old copies");
+      add_command(group, "maintenance", "Reclaim unused space in the data folder, and remove old copies");
   add_node_options(*command, options);
   add_dry_run(*command, session);
   command->footer(examples({"config-center node maintenance --data-dir ./data --dry-run",

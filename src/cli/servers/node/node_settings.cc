@@ -17,9 +17,8 @@ CLI::App& add_setting(CLI::App& command, const std::shared_ptr<NodeOptions>& opt
 }
 
 void add_node_options(CLI::App& command, const std::shared_ptr<NodeOptions>& options) {
-  command.add_option("--config", options->config, "Settings file of the node (YAML; or CONFIG_PATH)")
-      ->type_name("FILE");
-  add_setting(command, options, "--data-dir", "data_dir", "Data folder of the node; default: from its settings", "DIR");
+  command.add_option("--config", options->config, "The node's settings file (YAML; or CONFIG_PATH)")->type_name("FILE");
+  add_setting(command, options, "--data-dir", "data_dir", "The node's data folder; default: from its settings", "DIR");
 }
 
 Result<node::Settings> node_settings(const NodeOptions& options) {

@@ -84,7 +84,7 @@ Result<> connect_to_servers(Session& session, const std::string& file) {
   std::signal(SIGPIPE, SIG_IGN);  // a server may close its connection
   TRY(const std::vector<node::ServerAccess> servers, node::check_server_access(*settings, SystemClock()));
   if (servers.empty())
-    return wrong_usage(translated("the settings name no server: set database.host, cache.host or cache.sentinels"));
+    return wrong_usage(translated("no server is configured: set database.host, cache.host or cache.sentinels"));
   boost::json::array items;
   std::string lines;
   for (const node::ServerAccess& each : servers) {
@@ -127,7 +127,7 @@ Result<> reference(Session& session) {
 }  // namespace
 
 void add_settings(CLI::App& parent, Session& session) {
-  CLI::App* group = add_command(parent, "settings", "Check and show the settings of a node")->require_subcommand(1);
+  CLI::App* group = add_command(parent, "settings", "Check and show a node's settings")->require_subcommand(1);
   group->footer(examples(
       {"config-center node settings check /etc/config-center/config.yaml", "config-center node settings show"}));
   auto file = std::make_shared<std::string>();
@@ -138,7 +138,7 @@ void add_settings(CLI::App& parent, Session& session) {
   auto mounts = std::make_shared<std::vector<std::string>>();
   check_command
       ->add_option("--if-mounted", *mounts,
-                   "If this file is missing or this folder is empty, check no files and no secrets; may be repeated")
+                   "If this file is missing or this folder is empty, skip checking files and secrets; may be repeated")
       ->allow_extra_args(false)
       ->type_name("FILE");
   check_command->footer(examples({"config-center node settings check /etc/config-center/config.yaml",
@@ -146,7 +146,7 @@ void add_settings(CLI::App& parent, Session& session) {
   on_run(*check_command, session, [&session, file, mounts] { return check_settings(session, *file, *mounts); });
 
   CLI::App* connect_command =
-      add_command(*group, "connect", "Test the login and the permissions at PostgreSQL and Redis; changes nothing");
+      add_command(*group, "connect", "Test the PostgreSQL and Redis credentials and permissions; changes nothing");
   connect_command->add_option("file,--config", *file, meaning)->type_name("FILE");
   connect_command->footer(examples({"config-center node settings connect /etc/config-center/config.yaml",
                                     "config-center node settings connect -o json"}));

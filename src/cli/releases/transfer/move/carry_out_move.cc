@@ -31,7 +31,7 @@ Result<> check_move_options(const Session& session, const ImportOptions& options
       options.in_parts || session.no_wait || !options.formats.empty() || !options.selection.include.empty()) {
     return wrong_usage(
         translated("a plan cannot be used with --draft, --diff, --change-request, --by-application, --in-parts, "
-                   "--no-wait, --format and --include"));
+                   "--no-wait, --format or --include"));
   }
   return {};
 }
@@ -43,9 +43,10 @@ Result<> check_rules_of_targets(MoveRun& run) {
   for (const contract::EnvironmentNow& here : all) {
     for (const auto& [name, planned] : run.plan.environments) {
       if (planned.to != here.name || (here.approvals == 0 && !here.frozen_until)) continue;
-      return fail(Code::conflict, translated("{} needs approvals or is frozen, and a move opens no change requests; "
-                                             "nothing was changed. Have the plan reviewed, and add --emergency REASON",
-                                             here.name));
+      return fail(Code::conflict,
+                  translated("{} needs approvals or is frozen, and a migration does not open change requests; nothing "
+                             "was changed. Have the plan reviewed, and add --emergency REASON",
+                             here.name));
     }
   }
   return {};
@@ -63,7 +64,7 @@ void select_configs(MoveRun& run, MovedEnvironment& environment) {
         : run.plan.applications.contains(each.application)
             ? fault_of(each, environment.name, sources)
             : translated(
-                  "the plan does not have the application {}: add it to `applications`, or its configs to `exclude`",
+                  "the plan does not include the application {}: add it to `applications`, or its configs to `exclude`",
                   each.application);
     sources.emplace(each.path(), each.source);
     if (!fault.empty()) run.report.problems[fault].insert(each.source);
@@ -131,7 +132,7 @@ class WholeMove {
                                          run_.by(contract::kPutEnvironment, created)));
       if (!exists) {
         return fail(Code::not_found, translated("the environment {} is missing here: remove it from `to` in the plan, "
-                                                "or bring back all that was deleted with --force",
+                                                "or restore everything that was deleted with --force",
                                                 visible(environment.name)));
       }
     }
@@ -177,9 +178,11 @@ Result<int> finish_move(const MoveRun& run, const importers::Options& credential
   boost::json::object json = run.report.json();
   if (verification) json["verification"] = verification->json;
   TRYV(run.session.print(json, [&] { return run.report.text() + (verification ? verification->text : ""); }));
-  if (!verification) return fail(std::move(verification).error().with_context(translated("the move is not verified")));
+  if (!verification)
+    return fail(std::move(verification).error().with_context(translated("the migration is not verified")));
   if (!run.report.problems.empty())
-    return fail(Code::conflict, translated("the move is not complete: see what was not moved, and run it again"));
+    return fail(Code::conflict,
+                translated("the migration is not complete: review what was not moved, then run it again"));
   return verification->equal ? 0 : 1;
 }
 
@@ -214,7 +217,7 @@ Result<int> carry_out_move(Session& session, ImportOptions options) {
   fmt::print(stderr, "{}", run.report.text());
   return fail(std::move(changed ? stored : changed)
                   .error()
-                  .with_advice(translated("\nThe move has stopped. Run it again to continue")));
+                  .with_advice(translated("\nThe migration stopped. Run it again to continue")));
 }
 
 }  // namespace cc::cli

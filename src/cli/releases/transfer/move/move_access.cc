@@ -50,7 +50,7 @@ Result<NameSet> create_named(MoveRun& run, const std::string& kind, const std::m
     if (each.existing && here.contains(name)) {
       usable.insert(name);
     } else if (each.existing) {
-      run.report.notes[translated("these do not exist here yet; repeat the move when they do")].insert(mark);
+      run.report.notes[translated("these do not exist here yet; rerun the migration once they do")].insert(mark);
     } else if (!is_claimed(run.marks, kind, name)) {
       run.report
           .problems[translated("the name is taken here. If it is the same user or team, add `existing: true` in the "
@@ -79,8 +79,8 @@ void note_changed_logins(MoveRun& run, const NameSet& here, const std::map<std::
     if (!here.contains(name) || !run.plan.users.contains(name)) continue;
     if (const auto now = password_hashes.find(name); now == password_hashes.end() || sha256_hex(now->second) != digest)
       run.report
-          .notes[translated("since these users moved, Nacos has deleted them or changed their passwords. Make sure "
-                            "that the same is done here")]
+          .notes[translated("since these users were migrated, Nacos has deleted them or changed their passwords. Make "
+                            "the same changes here")]
           .insert(name);
   }
 }
@@ -117,8 +117,8 @@ Result<> move_applications(MoveRun& run, const NameSet& teams) {
     if (here.contains(name) && run.marks.value_of(mark).empty() && belongs_to_other_team(run, here[name], teams)) {
       run.report
           .problems[translated(
-              "these applications belong to the team {} here, which would get their configs. If that is right, make it "
-              "their `team` in the plan, and add it to `teams` with `existing: true`",
+              "these applications belong to the team {} here, which would get their configs. If that is intended, make "
+              "it their `team` in the plan, and add it to `teams` with `existing: true`",
               here[name].team)]
           .insert(name);
       continue;
@@ -176,11 +176,10 @@ Result<> move_roles(MoveRun& run, const Team& team, const NameSet& teams, const 
     const auto change = [&]() -> Result<> {
       if (!wanted.contains(each)) return run.by(contract::kRevokeTeamRole, {{team.name}, each})();
       if (application.empty() && of_team.empty() && has_own_configs(moved->second, "")) {
-        return fail(
-            Code::conflict,
-            translated(
-                "these roles would also cover the other configs of the environment. Name their applications in the "
-                "plan, or if that is right: config-center team grant TEAM ROLE --environment NAME --all-applications"));
+        return fail(Code::conflict,
+                    translated("these roles would also cover the other configs of the environment. List their "
+                               "applications in the plan, or if that is intended: config-center team grant TEAM ROLE "
+                               "--environment NAME --all-applications"));
       }
       return run.by(contract::kGrantTeamRole, {{team.name}, each})();
     };
@@ -240,8 +239,8 @@ Result<> move_anonymous_read(MoveRun& run, const MovedEnvironment& environment, 
                    if (opens && has_own_configs(environment, application)) {
                      return fail(
                          Code::conflict,
-                         translated("anybody could then also read the other configs that the application has here. If "
-                                    "that is right: config-center app set NAME --anonymous-read ENVIRONMENT"));
+                         translated("anyone could then also read the other configs that the application has here. If "
+                                    "that is intended: config-center app set NAME --anonymous-read ENVIRONMENT"));
                    }
                    return run.by(contract::kPutApplication,
                                  {.name = application,

@@ -110,7 +110,7 @@ class ConfigMove {
       std::vector<ErrorValue> why;
       importers::use_text_if_invalid(each, why);
       if (!why.empty())
-        run_.report.notes[translated("imported as text, because they are invalid in their format")].insert(
+        run_.report.notes[translated("treated as text because they are invalid in their format")].insert(
             address_of(each));
     }
     for (const importers::Config& each : unreleased)
@@ -148,7 +148,8 @@ class ConfigMove {
   }
 
   void note_shorter_history(const std::string& where) {
-    run_.report.notes[translated("some earlier releases stay behind, such as those that are too large")].insert(where);
+    run_.report.notes[translated("some earlier releases are not migrated, such as those that are too large")].insert(
+        where);
   }
 
   Result<> send(Tree tree) {
@@ -168,13 +169,14 @@ class ConfigMove {
       report.add_kept(key);
     for (const contract::ImportConflict& each : outcome.conflicts) {
       report
-          .problems[translated("these have changed on both sides, or have another origin here. Make them equal, add "
-                               "them to `exclude`, or overwrite all changes with --force")]
+          .problems[translated("these have changed on both sides, or have a different origin here. Make them match, "
+                               "add them to `exclude`, or overwrite all changes with --force")]
           .insert(each.key);
     }
     for (const std::string& source : outcome.other_sources)
       report
-          .notes[translated("this environment also has configs from {}: the clients of each get those of all", source)]
+          .notes[translated("this environment also has configs from {}: clients get the configs from all sources",
+                            source)]
           .insert(environment_.name);
     return {};
   }
@@ -220,7 +222,7 @@ class ConfigMove {
     if (!options_.prune) {
       run_.report
           .problems[translated(
-              "these were deleted in the old server, or have another address now; to delete them here: --prune")]
+              "these were deleted on the old server, or have a different address now; to delete them here: --prune")]
           .insert(gone.begin(), gone.end());
       return {};
     }

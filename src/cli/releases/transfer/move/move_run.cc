@@ -44,7 +44,7 @@ boost::json::array reasons_json(const MoveReport::NamesByReason& all) {
 }  // namespace
 
 void MoveReport::add_kept(const std::string& name) {
-  notes[translated("changed or deleted here, and kept so")].insert(name);
+  notes[translated("changed or deleted here, and left as is")].insert(name);
 }
 
 std::string MoveReport::text() const {
@@ -56,7 +56,7 @@ std::string MoveReport::text() const {
                     each.gray_releases));
   return reasons + (environments.empty()
                         ? ""
-                        : table.to_text() + translated("other changes, such as of users, teams and access keys: {}\n",
+                        : table.to_text() + translated("other changes, such as to users, teams and access keys: {}\n",
                                                        other_changes));
 }
 

@@ -37,10 +37,10 @@ Result<> check_plan_options(const ImportOptions& options) {
   const bool has_all_environments = source.kind == "nacos" || !source.user.empty();
   if (has_all_environments && !(options.where.empty() && source.environment.empty()))
     return wrong_usage(translated(
-        "the plan has all environments: choose their targets in it, not with --to and --source-environment"));
+        "the plan covers all environments: choose their targets in it, not with --to and --source-environment"));
   if (!has_all_environments && options.where.empty() && source.environment.empty())
     return wrong_usage(translated(
-        "for the portal of Apollo, add --user with a super administrator; for a config service, add --to ENVIRONMENT"));
+        "for the Apollo portal, add --user with a super administrator; for a config service, add --to ENVIRONMENT"));
   std::error_code unreadable;
   if (!options.force && std::filesystem::exists(options.plan, unreadable))
     return fail(Code::already_exists,
@@ -78,7 +78,7 @@ Result<EnvironmentSize> survey_environment(MovePlan& plan, const std::string& na
       if (each.secret && each.encrypted_data_key.empty() && !old.access[each.application].needs_credential)
         leave(translated("reading it without a login. It becomes a secret config, so its clients need an access key"));
       if (each.content.size() > Limits{}.content)
-        leave(translated("it has {}; set server.max_content of the nodes to at least that",
+        leave(translated("its size is {}; set server.max_content on the nodes to at least that",
                          format_size(each.content.size())));
       sources.emplace(each.path(), each.source);
     }
@@ -106,7 +106,7 @@ Result<> remark_on_taken_names(Session& session, const ImportMarks& marks, MoveP
   for (auto& [name, each] : plan.applications) {
     if (applications.contains(name))
       each.remarks.emplace_back(
-          translated("It exists here. The roles and access keys of the move also apply to its other configs."));
+          translated("It exists here. The migrated roles and access keys also apply to its other configs."));
   }
   return {};
 }
@@ -160,7 +160,7 @@ Result<int> plan_move(Session& session, const ImportOptions& options) {
     return table.to_text() +
            translated("applications: {}, teams: {}, users: {}; nothing was changed\n", plan.applications.size(),
                       plan.teams.size(), plan.users.size()) +
-           translated("Read and edit {}; its end lists what stays behind. Then run: {}\n", options.plan,
+           translated("Review and edit {}; what stays behind is listed at the end. Then run: {}\n", options.plan,
                       next_command(options));
   }));
   return 0;

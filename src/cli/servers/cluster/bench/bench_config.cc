@@ -22,17 +22,17 @@ constexpr std::string_view kCluster = "default";
 }  // namespace
 
 void add_bench_place(CLI::App& command, BenchPlace& place) {
-  command.add_option("--size", place.size, "Bytes of each config")
+  command.add_option("--size", place.size, "Size of each config in bytes")
       ->capture_default_str()
       ->check(between(32, 16ull << 20))
       ->type_name("BYTES");
-  command.add_option("--environment", place.environment, "Environment to publish into")
+  command.add_option("--environment", place.environment, "Environment to publish to")
       ->capture_default_str()
       ->type_name("ENV");
-  command.add_option("--application", place.application, "Application to publish into")
+  command.add_option("--application", place.application, "Application to publish to")
       ->capture_default_str()
       ->type_name("APP");
-  command.add_flag("--keep", place.keep, "Do not delete the created configs");
+  command.add_flag("--keep", place.keep, "Keep the benchmark's configs afterward");
 }
 
 BenchConfigs::~BenchConfigs() {
@@ -50,7 +50,7 @@ BenchConfigs::~BenchConfigs() {
     remove(request);
   if (left > 0) {
     fmt::print(stderr, "{}",
-               translated("cannot delete {} of the benchmark; to list them: config-center list {}/{}\n", left,
+               translated("cannot delete {} of the benchmark's objects; to list them: config-center list {}/{}\n", left,
                           place_.environment, place_.application));
   }
 }

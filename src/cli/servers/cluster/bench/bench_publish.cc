@@ -51,8 +51,7 @@ Result<> bench_publish(Session& session, const BenchPublishOptions& options) {
 
 void add_bench_publish(CLI::App& bench, Session& session) {
   auto options = std::make_shared<BenchPublishOptions>();
-  CLI::App* command =
-      add_command(bench, "publish", "Publish new content repeatedly, to one config for each connection");
+  CLI::App* command = add_command(bench, "publish", "Publish new content repeatedly, to one config per connection");
   add_load_options(*command, options->load);
   add_bench_place(*command, options->place);
   command->footer(examples({

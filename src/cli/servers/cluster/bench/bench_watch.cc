@@ -141,14 +141,14 @@ Result<> bench_watch(Session& session, const BenchWatchOptions& options) {
 
 void add_bench_watch(CLI::App& bench, Session& session) {
   auto options = std::make_shared<BenchWatchOptions>();
-  CLI::App* command = add_command(
-      bench, "watch",
-      "Wait for a config on many connections, publish it, and measure the time until all have the response");
-  command->add_option("-w,--watchers", options->watchers, "Number of connections that wait")
+  CLI::App* command =
+      add_command(bench, "watch",
+                  "Watch a config on many connections, publish it, and measure how long it takes to reach them all");
+  command->add_option("-w,--watchers", options->watchers, "Number of watching connections")
       ->capture_default_str()
       ->check(between(1, 1'000'000))
       ->type_name("N");
-  command->add_option("--protocol", options->protocol, "Protocol of the long polls")
+  command->add_option("--protocol", options->protocol, "Protocol to long-poll with")
       ->capture_default_str()
       ->check(one_of({"config-center", "apollo", "consul"}))
       ->type_name("NAME");
@@ -159,13 +159,14 @@ void add_bench_watch(CLI::App& bench, Session& session) {
   command->add_option("--settle", options->settle, "Pause between the last request and the publish")
       ->capture_default_str()
       ->type_name("DURATION");
-  command->add_option("--timeout", options->timeout, "Maximum time for a response; later ones are lost")
+  command->add_option("--timeout", options->timeout, "Response timeout; later responses count as lost")
       ->capture_default_str()
       ->type_name("DURATION");
   add_bench_place(*command, options->place);
   command->footer(examples({
       "config-center cluster bench watch",
-      "config-center cluster bench watch --watchers 15000 -o json      latencies count from the publish to each answer",
+      "config-center cluster bench watch --watchers 15000 -o json      latency is measured from the publish to each "
+      "response",
   }));
   on_run(*command, session, [&session, options] { return bench_watch(session, *options); });
 }

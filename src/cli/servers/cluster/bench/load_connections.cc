@@ -36,7 +36,7 @@ Result<> allow_connections(std::size_t all) {
     return fail(
         Code::exhausted,
         translated(
-            "{} connections need as many open files, but the limit of this process is {}; to raise it: ulimit -Hn {}",
+            "{} connections need as many open files, but this process is limited to {}; to raise it: ulimit -Hn {}",
             all, limit.rlim_max, wanted));
   }
   limit.rlim_cur = wanted;
