@@ -25,7 +25,7 @@ test("a node without a leader is asked again until it has one", async (t) => {
 });
 
 test("the user sees why a node cannot make a change", async (t) => {
-  const reason = { error: { code: "unavailable", message: "only 1 MiB are free on the disk" } };
+  const reason = { error: { code: "unavailable", message: "only 1 MiB is free on the disk" } };
   const answer = await change(t, 60, () => Response.json(reason, { status: 503 }));
   assert.deepEqual(await answer?.json(), reason);
   assert.equal(awaySince.get(), null);

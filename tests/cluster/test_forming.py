@@ -99,7 +99,7 @@ def test_rejects_a_node_with_another_secret(make_group):
     node.kill()
     node.settings["raft_secret"] = "some other secret, which is as long as it must be"
     node.start(wait=False)
-    wait_until(lambda: "it has another raft.secret" in node.log(), "the log has the reason")
+    wait_until(lambda: "it has a different raft.secret" in node.log(), "the log has the reason")
     assert "some other secret, which" not in node.log()
     publish(group, 2, "goes on")
     node.kill()

@@ -147,7 +147,8 @@ def test_recovers_once_after_two_of_three_folders_are_lost(make_group):
     lose_folders(group, 1, 2)
     group[3].start(wait=False)
     told = wait_until(
-        lambda: "Node 6 has no vote, but a newer log" in (text := readiness(group[1])) and text, "the cause is named"
+        lambda: "Node 6 is not a voter, but has a newer log" in (text := readiness(group[1])) and text,
+        "the cause is named",
     )
     code = told.split("set raft.recover to ")[1].split()[0]
     assert code.startswith("3:")

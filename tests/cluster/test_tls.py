@@ -76,7 +76,7 @@ def test_node_with_a_certificate_of_another_name_says_what_to_do(make_group, aut
 
 @pytest.mark.parametrize(
     ("other", "reason"),
-    [(True, "its certificate is not trusted"), (False, "certificates where this node has none")],
+    [(True, "its certificate is not trusted"), (False, "uses certificates and this node does not")],
     ids=["of another authority", "without a certificate"],
 )
 def test_rejects_a_client_with_the_secret_but_without_a_certificate(group, tmp_path, other, reason):

@@ -132,7 +132,7 @@ def test_node_accepts_its_settings(file, tmp_path, certificate):
     warnings = [
         line
         for line in output_of(BINARY, *command[1:], env=environment(tmp_path), cwd=tmp_path).splitlines()
-        if line.startswith("warning:") and "no name" not in line
+        if line.startswith("warning:") and "not for any name" not in line
     ]  # this machine is not the host
     assert not warnings
 
@@ -167,8 +167,8 @@ def test_installation_runs_maintenance_by_a_systemd_timer(tmp_path):
         f" deploy maintenance run --yes --topology {file}"
         in cli("deploy", "maintenance", "schedule", "-t", file).stdout
     )
-    assert "no earlier deployment" in cli("deploy", "maintenance", "run", "-t", file, expect=1).stderr
-    assert "no earlier deployment" in cli("deploy", "maintenance", "status", "-t", file, expect=1).stderr
+    assert "no earlier successful deployment" in cli("deploy", "maintenance", "run", "-t", file, expect=1).stderr
+    assert "no earlier successful deployment" in cli("deploy", "maintenance", "status", "-t", file, expect=1).stderr
     cli("deploy", "maintenance", "status", "-t", file, "--only", "nonsense", expect=2)
 
 

@@ -81,7 +81,7 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
         return bed.run("app1", "systemctl show -P MainPID config-center")
 
     # Each problem is reported with its remedy before a node starts.
-    assert "GRANT CREATE ON DATABASE center TO shop" in checked("login at PostgreSQL")
+    assert "GRANT CREATE ON DATABASE center TO shop" in checked("login to PostgreSQL")
     sql("GRANT CREATE ON DATABASE center TO shop")
     assert "put it on this host" in shop("deploy", "apply", "--package", packages.good, expect=1)
     bed.run("app1", f"mkdir -p /etc/config-center; umask 077; echo {CACHE_PASSWORD} >/etc/config-center/redis")
@@ -90,7 +90,7 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
 
     shop("deploy", "apply", "--package", packages.good, "--no-check")
     assert shop.to_do() == []
-    assert checked("login at Redis").startswith("pass")
+    assert checked("login to Redis").startswith("pass")
     assert bed.run("app1", "stat -c '%a %U' /etc/config-center/secrets/database.password") == "600 config-center\n"
     assert sql("SELECT count(*) FROM pg_tables WHERE schemaname = 'public'") == "0"
 
@@ -98,7 +98,7 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
     before = node_process()
     password_file.write_text(NEW_PASSWORD + "\n")
     assert PASSWORD not in shop("deploy", "plan")
-    assert "login at PostgreSQL" in shop("deploy", "apply", expect=1)
+    assert "login to PostgreSQL" in shop("deploy", "apply", expect=1)
     assert node_process() == before
     bed.run("own", f"""echo '"shop" "{NEW_PASSWORD}"' >/etc/pgbouncer/userlist.txt; systemctl restart pgbouncer""")
     shop("deploy", "apply")

@@ -116,7 +116,7 @@ def test_firewall_between_two_hosts(shop):
         "nft delete table inet wall",
     ):
         told = deploy(shop, expect=1)
-    assert "not reached: 7848 (the node's Raft)" in told, told
+    assert "not reached: 7848 (the node's Raft listener)" in told, told
     assert_as_before(shop)
     assert_goes_on(shop)
 

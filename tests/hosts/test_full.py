@@ -154,7 +154,7 @@ def test_restarts_for_settings_that_cannot_be_reloaded(shop):
     unit = "/etc/systemd/system/haproxy.service.d/config-center.conf"
     shop.bed.run("lb1", f"sed -i 's/^/# /' {unit}")
     shop.bed.run("lb1", "sed -i '1s/-.*/-of-another-unit/' /var/lib/config-center-deployment/started/haproxy.service")
-    assert {"host": "lb1", "message": "restart: what it runs with has changed"}.items() <= next(
+    assert {"host": "lb1", "message": "restart: its program or settings changed"}.items() <= next(
         change for change in shop.json("deploy", "plan")["changes"] if change["step"] == "service haproxy.service"
     ).items()
     shop("deploy", "apply", "--overwrite", "--no-verify")
@@ -164,7 +164,7 @@ def test_restarts_for_settings_that_cannot_be_reloaded(shop):
 def test_raises_the_memory_limit_of_redis(shop):
     """Redis rewrites its own file, so the file is not replaced."""
     shop.replace("sentinels: [cache1, cache2, monitor1]", "sentinels: [cache1, cache2, monitor1], max_memory: 600mb")
-    assert shop.to_do() == [("cache1", "memory limit of Redis"), ("cache2", "memory limit of Redis")]
+    assert shop.to_do() == [("cache1", "Redis memory limit"), ("cache2", "Redis memory limit")]
     shop("deploy", "apply", "--no-verify")
     assert shop.bed.run("cache2", "grep ^maxmemory' ' /etc/redis/redis.conf").split() == ["maxmemory", "600mb"]
     assert shop.to_do() == []
@@ -185,7 +185,7 @@ def test_upgrade_fails_no_request(shop, packages, load):
         began = time.monotonic()
         told = upgrade(shop, packages)
         print(f"upgrade of three nodes: {time.monotonic() - began:.1f} s", flush=True)
-    assert told.count("the other voters were in step") == 3, told
+    assert told.count("the other voters were in sync") == 3, told
     assert clients.failures == [] and clients.count > 50
     assert shop.json("deploy", "verify")["passed"]
 
@@ -259,7 +259,7 @@ def test_data_that_cannot_be_restored_is_kept(shop, packages):
     limits = "/etc/security/limits.d/test.conf"  # of files that the node's user writes when it is no service
     with shop.bed.so(node, f"echo 'config-center hard fsize 50' >{limits}", f"rm {limits}"):
         told = shop("deploy", "rollback", "--restore-data", "--yes", expect=1)
-    assert f"{node}, data of" in told and "all steps were undone" in told
+    assert f"{node}, data from" in told and "all steps were undone" in told
     assert shop.json("deploy", "plan")["changes"] == []
     assert shop.json("deploy", "verify")["passed"]  # also waits until the load balancers see the nodes
     assert shop.request("GET", path)[1] == b"stays"
@@ -291,7 +291,7 @@ def test_drill_passes_changes_no_data_and_is_repaired_without_the_operator(shop)
         assert "drill" in shop("deploy", "drill", "--yes", "node", expect=1) and "drill" in shop(
             "deploy", "unlock", "--yes"
         )
-        assert "nothing was broken" in shop("deploy", "drill", "--yes", "leader", expect=1)
+        assert "no fault was injected" in shop("deploy", "drill", "--yes", "leader", expect=1)
         for host in shop.nodes():  # instead of waiting until the lease ends
             shop.bed.run(host, "touch --no-create --date '-3 minutes' /run/config-center-drill/lease")
         for host in shop.nodes():

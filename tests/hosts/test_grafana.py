@@ -62,7 +62,7 @@ def test_installs_only_what_the_pinned_key_has_signed_and_check_tells_early(bed,
     def shop(source):
         return Installation(bed, tmp_path, f"  app: {{hosts: [monitor1]}}\n  grafana: {{host: monitor1, {source}}}\n")
 
-    assert "there is no file nowhere.deb" in shop("package: nowhere.deb")("deploy", "check", expect=1)
+    assert "nowhere.deb does not exist" in shop("package: nowhere.deb")("deploy", "check", expect=1)
     assert f"cannot reach http://{NETWORK}.1:1: " in shop(f"repository: 'http://{NETWORK}.1:1'")(
         "deploy", "check", expect=1
     )

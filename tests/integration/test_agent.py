@@ -958,7 +958,7 @@ def test_agent_signals_a_process_by_name_and_not_its_workers(reader, admin, key,
     name = f"a) program with a long name {os.getpid()}"
     write = ["agent", "--once", "--file", f"{key}={tmp_path}/a", "--signal", "HUP", "--process", name]
     admin.publish(key, b"a: 1\n")
-    assert "no process has the name" in reader(*write).stderr
+    assert "no process is named" in reader(*write).stderr
     # The main process blocks the signal, to wait for it. It would end the worker.
     script = """
 import os, signal, sys

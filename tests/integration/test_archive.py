@@ -271,7 +271,7 @@ def test_returns_history_that_the_node_has_deleted(place):
 
     postgres.sql("UPDATE config_center.release SET content = 'else' WHERE version = 3")
     assert (
-        "differs from the published one"
+        "differs from what was published"
         in admin.get(config(KEY), query={"version": 3}, expect=500).json()["error"]["message"]
     )
 
@@ -632,7 +632,7 @@ def test_rejects_invalid_hosts(make_node):
     node = make_node(start=False, database_host="db1,,db2")
     with contextlib.suppress(Exception):
         node.start()
-    assert "a host between two commas is empty" in node.log()
+    assert "the host list has an empty entry" in node.log()
 
 
 def test_postgresql_gets_only_encrypted_contents(make_postgres, make_node):

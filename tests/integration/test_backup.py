@@ -88,7 +88,7 @@ def test_is_encrypted_unless_disabled(cli, node, tmp_path):
     other = Command(
         tmp_path / "other", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY="the key of another installation altogether"
     )
-    assert "another encryption key" in other("backup", "verify", made["file"], expect=1).stderr
+    assert "a different encryption key" in other("backup", "verify", made["file"], expect=1).stderr
     cli("backup", "create", tmp_path / "open.tar.zst", "--data-dir", node.data, "--unencrypted")
     unpacked = subprocess.run(
         ["tar", "--zstd", "-xOf", tmp_path / "open.tar.zst", "manifest.json"], capture_output=True, check=True
@@ -245,7 +245,7 @@ def test_restores_a_backup_from_before_the_encryption_key_was_changed(make_node,
     assert "is good" in with_both("backup", "verify", *backup).stdout
     assert "1 config" in with_both("backup", "compare", *backup).stdout
     restore = ("backup", "restore", *backup, "--replace", "--yes")
-    assert "needs another encryption key" in with_new(*restore, expect=1).stderr
+    assert "needs a different encryption key" in with_new(*restore, expect=1).stderr
     assert "they would be lost" in with_old(*restore, expect=1).stderr
     with_both(*restore)
     node.start()
@@ -324,7 +324,10 @@ def test_explains_invalid_arguments(cli, node, tmp_path):
         in cli("backup", "create", tmp_path / "x", "--data-dir", tmp_path / "nowhere", expect=1).stderr
     )
     (tmp_path / "text").write_text("no backup")
-    assert "is not a backup" in cli("backup", "show", tmp_path / "text", "--data-dir", node.data, expect=1).stderr
+    assert (
+        "is not a config-center backup"
+        in cli("backup", "show", tmp_path / "text", "--data-dir", node.data, expect=1).stderr
+    )
     assert not (tmp_path / "new").exists()
 
 
@@ -460,7 +463,7 @@ def test_lists_and_prunes_backups(cli, node, tmp_path):
     (node.data / "backups" / "broken.ccbackup").write_text("damaged")
     listed = backups_in(cli, node)
     assert [each["file"] for each in listed[:3]] == files[::-1] and all(each["verified"] for each in listed[:3])
-    assert "not a backup" in listed[3]["trouble"]
+    assert "not a config-center backup" in listed[3]["trouble"]
     settings = tmp_path / "settings.yaml"
     settings.write_text(f"data_dir: {node.data}\nbackup: {{retention: {{max_backups: 2}}}}\n")
     prune = ("backup", "prune", "--config", settings)
@@ -518,4 +521,4 @@ def test_shows_the_next_scheduled_times(cli, tmp_path):
     settings.write_text("backup: {schedule: {enabled: false}}\n")
     assert "scheduled backups are disabled" in cli("backup", "schedule", "--config", settings).stdout
     settings.write_text("backup: {schedule: {cron: '0 0 31 2 *'}}\n")
-    assert "has no next time" in cli("backup", "schedule", "--config", settings, expect=2).stderr
+    assert "would never run" in cli("backup", "schedule", "--config", settings, expect=2).stderr

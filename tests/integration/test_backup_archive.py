@@ -211,10 +211,10 @@ def test_backup_and_restore_show_where_the_archive_is(place, command_of, make_no
     )
     assert "referenced" in shown
     refused = cli("backup", "restore", tmp_path / "today.ccbackup", "--only-archive", "--yes", expect=1).stderr
-    assert "does not contain the history of the archive" in refused
+    assert "does not contain the archived history" in refused
     node.stop()
     assert (
-        "does not contain the history of the archive"
+        "does not contain the archived history"
         in cli(
             "backup", "restore", tmp_path / "today.ccbackup", "--with-archive", "--replace", "--yes", expect=1
         ).stderr
@@ -245,7 +245,7 @@ def test_unavailable_archive_does_not_prevent_a_backup_that_refers_to_it(place, 
     assert "unknown: PostgreSQL at" in cli("backup", "show", tmp_path / "today.ccbackup").stdout
     included = ("backup", "create", tmp_path / "other.ccbackup", "--archive", "included")
     refused = cli(*included, expect=1).stderr
-    assert "cannot include the history of the archive in the backup (backup.archive): PostgreSQL at" in refused
+    assert "cannot include the archived history in the backup (backup.archive): PostgreSQL at" in refused
     assert not (tmp_path / "other.ccbackup").exists()
 
 
@@ -267,7 +267,7 @@ def test_excludes_the_archive_of_another_cluster(place, command_of, make_node, t
     refused = cli(
         "backup", "restore", tmp_path / "three.ccbackup", "--only-archive", "--replace", "--yes", expect=1
     ).stderr
-    assert "is of another cluster" in refused and schemas(postgres) == ["config_center"]
+    assert "belongs to another cluster" in refused and schemas(postgres) == ["config_center"]
 
 
 def test_rejects_a_dump_of_a_newer_version_and_keeps_the_archive(place, command_of, tmp_path):
@@ -277,7 +277,7 @@ def test_rejects_a_dump_of_a_newer_version_and_keeps_the_archive(place, command_
     create = ("backup", "create", tmp_path / "newer.tar.zst", "--archive", "included", "--unencrypted")
     node.stop()
     postgres.sql("UPDATE config_center.migration SET version = version + 100")
-    assert "this program knows" in cli(*create, expect=1).stderr
+    assert "this program only supports" in cli(*create, expect=1).stderr
     postgres.sql("UPDATE config_center.migration SET version = version - 100")
     cli(*create)
     with_changed_dump(tmp_path / "newer.tar.zst", lambda lines: [b"schema 101\n", *lines[1:]])
@@ -285,7 +285,7 @@ def test_rejects_a_dump_of_a_newer_version_and_keeps_the_archive(place, command_
     refused = cli(
         "backup", "restore", tmp_path / "newer.tar.zst", "--only-archive", "--replace", "--yes", expect=1
     ).stderr
-    assert "the database is unchanged" in refused and "this program knows" in refused
+    assert "the database is unchanged" in refused and "this program only supports" in refused
     assert "install the version of config-center that wrote it" in refused
     assert schemas(postgres) == ["config_center"] and Rows.of(postgres) == before
 
@@ -400,7 +400,7 @@ def test_failed_restore_changes_nothing(place, command_of, tmp_path, empty):
     arguments = ("backup", "restore", tmp_path / "today.tar.zst", "--replace", "--yes")
     for how in ("--only-archive", "--with-archive"):
         refused = cli(*arguments, how, expect=1).stderr
-        assert "the database is unchanged: the dump of the archive is damaged" in refused
+        assert "the database is unchanged: the archive dump is damaged" in refused
         assert schemas(postgres) == ([] if empty else ["config_center"])
         assert empty or Rows.of(postgres) == before
         assert not (node.data / "restoring").exists() and not list(node.data.glob("before-restore-*"))
@@ -456,7 +456,7 @@ def test_scheduled_backup_is_retried_until_it_contains_the_archive(place, comman
     node.start()
     clock.pass_minutes_until(lambda: node.metrics()["config_center_backup_failures_total"] >= 1, "one has failed")
     failed = [record for record in node.records() if record["message"] == "a backup failed and will be retried"]
-    assert "cannot include the history of the archive in the backup (backup.archive)" in failed[0]["reason"]
+    assert "cannot include the archived history in the backup (backup.archive)" in failed[0]["reason"]
     assert node.metrics()["config_center_backup_success_total"] == 0
     postgres.primary.start()
     clock.pass_minutes_until(lambda: node.metrics()["config_center_backup_success_total"] >= 1, "one was made")

@@ -183,7 +183,7 @@ def test_no_path_of_the_nodes_can_be_the_outer_path(node, tmp_path):
     routes = (pathlib.Path(__file__).parents[1] / "data/protocol_routes.txt").read_text()
     paths = [*re.findall(r" (/\S+)", routes), *node.admin.get("/openapi.json").json()["paths"], "/console", "/docs"]
     for first in {path.split("/")[1] for path in paths}:
-        with pytest.raises(StartFailed, match="which the nodes use themselves"):
+        with pytest.raises(StartFailed, match="which is reserved by the nodes"):
             Node(tmp_path, server_url=f"https://example.com/{first}").start()
 
 

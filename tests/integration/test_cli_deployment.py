@@ -28,7 +28,7 @@ def test_drill_lists_its_faults_and_refuses_unknown_ones(command):
     faults = json.loads(command("deploy", "drill", "--list", "-o", "json").stdout)["faults"]
     assert [each["name"] for each in faults if each["outage"]] == ["all-nodes", "all-load-balancers"]
     assert "PostgresNoPrimary" in command("deploy", "drill", "--list", "database/postgres1").stdout
-    assert "there are: node, leader" in command("deploy", "drill", "leeder", expect=2).stderr
+    assert "available: node, leader" in command("deploy", "drill", "leeder", expect=2).stderr
 
 
 def test_drill_of_an_installation_needs_confirmation_and_names_outages(command, tmp_path):
@@ -170,9 +170,9 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
     assert "components: app" in unreachable("deploy", "status", "--component", "database", expect=2).stderr
     assert 'no host "b"' in unreachable("deploy", "restart", "--host", "b", expect=2).stderr
     for change in ("start", "restart"):
-        assert "no earlier deployment" in unreachable("deploy", change, expect=1).stderr
-    assert "no earlier deployment" in unreachable("deploy", "stop", "--yes", expect=1).stderr
-    assert "no earlier deployment" in unreachable("deploy", "reload", expect=1).stderr
+        assert "no earlier successful deployment" in unreachable("deploy", change, expect=1).stderr
+    assert "no earlier successful deployment" in unreachable("deploy", "stop", "--yes", expect=1).stderr
+    assert "no earlier successful deployment" in unreachable("deploy", "reload", expect=1).stderr
     assert "a cannot be reached" in unreachable("deploy", "logs", expect=1).stderr
     assert "a cannot be reached" in unreachable("deploy", "exec", "uptime", expect=1).stdout
     assert 'is shop, not "shp"' in unreachable("deploy", "destroy", "--name", "shp", expect=2).stderr
@@ -180,8 +180,8 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
     assert "a cannot be reached" in unreachable("deploy", "unlock", expect=1).stderr
     assert "no deployments" in unreachable("deploy", "list").stdout
     assert "no deployment record" in unreachable("deploy", "show", "1", expect=1).stderr
-    assert "no earlier deployment" in unreachable("deploy", "rollback", expect=1).stderr
-    assert "no earlier deployment" in unreachable("deploy", "restore", package, expect=1).stderr
+    assert "no earlier successful deployment" in unreachable("deploy", "rollback", expect=1).stderr
+    assert "no earlier successful deployment" in unreachable("deploy", "restore", package, expect=1).stderr
     assert "no node could make a backup:\n  a:" in unreachable("deploy", "backup", expect=1).stderr
     assert "already contains a" in unreachable("deploy", "scale", "out", "--host", "a", expect=2).stderr
     assert "does not contain b" in unreachable("deploy", "scale", "in", "--host", "b", expect=2).stderr
@@ -198,7 +198,7 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
 def test_rejects_an_invalid_package_with_the_reason(unreachable, tmp_path):
     archive = tmp_path / "other.tar.gz"
     archive.write_bytes(b"no package")
-    assert "is not a package of config-center" in unreachable("deploy", "plan", "--package", archive, expect=1).stderr
+    assert "is not a config-center package" in unreachable("deploy", "plan", "--package", archive, expect=1).stderr
     with tarfile.open(archive, "w:gz") as packing:
         manifest = json.dumps({"name": "config-center", "version": "1"}).encode()
         entry = tarfile.TarInfo("config-center-1/manifest.json")

@@ -237,7 +237,7 @@ def test_paused_redis_delays_no_request(admin, copy, server):
         for i in range(20):
             admin.publish(KEY, f"a: {i}\n")
         assert admin.read(KEY).text == "a: 19\n"
-        wait_for_edge(admin, lambda edge: "does not answer in time" in edge.get("trouble", ""), "the trouble is told")
+        wait_for_edge(admin, lambda edge: "did not respond in time" in edge.get("trouble", ""), "the trouble is told")
     finally:
         server.resume()
     copy.wait_for(KEY, "a: 19\n")
@@ -276,7 +276,7 @@ def test_does_not_write_to_a_replica(make_node, make_redis):
     cache = make_redis(replica=True)
     admin = log_in(make_node(**{**cache.settings(), "cache_port": cache.replicas[0].port}))
     status = wait_for_edge(admin, lambda edge: edge.get("trouble"), "it is told")
-    assert "is no primary" in status["trouble"] and "cache.sentinels" in status["trouble"]
+    assert "is not a primary" in status["trouble"] and "cache.sentinels" in status["trouble"]
 
 
 # --- copies of other clusters ---

@@ -129,7 +129,7 @@ def test_export_of_consul_is_listed_before_the_import(cli, environment, tmp_path
         ["config/shop,dev/data", f"{environment}/shop/default/application-dev.yml", "yaml", "new"],
         ["config/shop/data", f"{environment}/shop/default/application.yml", "yaml", "new"],
     ]
-    assert "keys of Spring Cloud Consul" in seen.stderr
+    assert "Spring Cloud Consul keys" in seen.stderr
     assert contents(cli, environment) == {}
 
     done = cli.json("apply", export, "--to", environment, "--from", "consul")
@@ -298,7 +298,7 @@ def test_reads_releases_of_a_running_apollo_in_order_with_comments(cli, environm
         f"apollo-2.5.2-{service}", lambda headers: headers["Authorization"] == "T0KEN"
     ) as server:
         done = cli("apply", server.url, "--to", environment, "--from", "apollo", "--token-file", tmp_path / "token")
-    assert "unreleased changes of 1 namespace" in done.stderr
+    assert "unreleased changes in 1 namespace" in done.stderr
     assert contents(cli, environment) == APOLLO_HERE
 
 
@@ -431,7 +431,7 @@ def test_accepts_an_export_of_nacos_without_metadata(cli, environment, tmp_path)
         "PAY/default/rates": ("text", "eur=1\n"),
     }
     source.write_bytes(packed({"ORDERS/shop.yml": "a: 1\n", "PAY/one/rates": "eur=1\n"}))
-    assert "not an export of Nacos" in cli("apply", source, "--to", environment, "--from", "nacos", expect=1).stderr
+    assert "not a Nacos export" in cli("apply", source, "--to", environment, "--from", "nacos", expect=1).stderr
 
 
 NACOS = {

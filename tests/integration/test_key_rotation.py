@@ -67,7 +67,10 @@ def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
     old_id = bytes.fromhex(before["id"])
     marks = (MAGIC + old_id, base64.urlsafe_b64encode(MAGIC + old_id), value.encode())
     assert not [cell for cell in stored_cells(node) if any(mark in cell for mark in marks)], "also in future tables"
-    assert "before a rotation" in admin.put(config(VALUES), f"password={value}\n".encode(), expect=400).error[1]
+    assert (
+        "predates an encryption key rotation"
+        in admin.put(config(VALUES), f"password={value}\n".encode(), expect=400).error[1]
+    )
     (renewed,) = re.findall(r"SEALED\(.*\)", admin.get(config(VALUES), headers={"X-Config-Values": "sealed"}).text)
     assert renewed != value and admin.publish(VALUES, admin.read(VALUES).body)["unchanged"]
 

@@ -42,9 +42,9 @@ def test_reset_needs_access_to_the_folder_of_a_running_node(make_node, tmp_path)
     cli = Command(tmp_path / "home")
     node.kill()
     reset = ("user", "reset-password", "admin", "--data-dir", node.data)
-    assert "no node runs" in cli(*reset, expect=1).stderr
+    assert "no node is running" in cli(*reset, expect=1).stderr
     node.start()
     cli(*reset)
     node.stop()
     assert not socket.exists()
-    assert "no node runs" in cli(*reset, expect=1).stderr
+    assert "no node is running" in cli(*reset, expect=1).stderr

@@ -84,7 +84,7 @@ def test_single_node_needs_its_generated_encryption_key_to_become_a_cluster(make
     node.stop()
     node.settings.update(raft_secret=SECRET, raft_address=f"127.0.0.1:{free_port()}")
     refused = node.start(wait=False)
-    assert refused.wait_end() != 0 and "needs another encryption key" in node.log()
+    assert refused.wait_end() != 0 and "needs a different encryption key" in node.log()
     node.settings["security_encryption_key_file"] = node.data / "secrets" / "encryption_key"
     node.start()
     assert log_in(node).get(config(key), expect=200).body == b"correct-horse"

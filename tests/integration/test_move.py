@@ -120,7 +120,7 @@ def test_apollo_moves_with_two_commands_and_one_edit(cli, node, admin, plan, pro
 
 
 def test_users_of_apollo_keep_their_rights_and_get_no_others(cli, admin, plan, pro):
-    assert "The rights of zhao for only a part of shop" in plan.read_text()
+    assert "Permissions that zhao had for only part of shop" in plan.read_text()
     cli("apply", plan)
     shop = admin.get("/v1/applications/shop").json()
     assert (shop["team"], shop["description"]) == ("TEST1", "网上商店; Sales; owner: zhang")

@@ -583,7 +583,7 @@ def test_application_administrators_manage_its_subscriptions(admin, make_user, a
         ({"address": "hooks.example.com"}, "https://HOST/PATH"),
         ({"address": "https://a/", "form": "slak"}, "slack"),
         ({"address": "https://a/", "events": ["publsh"]}, "rollback"),
-        ({"address": "https://a/", "events": []}, "give at least one"),
+        ({"address": "https://a/", "events": []}, "specify at least one"),
         ({"address": "https://a/", "form": "slack", "secret": "x"}, "not signed"),
         ({"address": "https://a/", "secret": "short"}, "whsec_"),
         ({"address": "ops@example.com", "form": "email"}, "notifications.mail.server"),

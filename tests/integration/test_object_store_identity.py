@@ -125,6 +125,6 @@ def test_a_refusal_names_the_identity_but_not_its_token(in_pod, tmp_path):
     kept = in_pod("s3", "web identity")
     (tmp_path / "token").write_text("expired-token")
     said = kept.cli("backup", "list", expect=1).stderr
-    assert "identity of the pod" in said and "InvalidIdentityToken" in said and "expired-token" not in said
+    assert "pod's identity" in said and "InvalidIdentityToken" in said and "expired-token" not in said
     kept.cli.variables["CONFIG_CENTER_BACKUP_STORAGE_CREDENTIALS"] = f"{Swift.USER} {Swift.KEY}"
     kept.cli("backup", "list")

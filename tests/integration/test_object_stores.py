@@ -69,7 +69,7 @@ def test_missing_permission_is_reported_immediately_without_secrets(keep, tmp_pa
         )
     kept.cli.variables["CONFIG_CENTER_BACKUP_STORAGE_CREDENTIALS"] = wrong
     told = kept.cli("backup", "list", expect=1).stderr
-    assert "the store responds with status 40" in told and len(kept.proxy.requests) <= 1
+    assert "the store returned status 40" in told and len(kept.proxy.requests) <= 1
     for secret in (Swift.KEY, "sig=", "PRIVATE KEY", Azure.KEY[1:]):
         assert secret not in told
     assert (

@@ -117,9 +117,9 @@ def test_refuses_tokens_that_are_forged_or_not_valid_here(node, admin, issuer, a
     for token, why in [
         (f"{encoded({'alg': 'none'})}.{encoded(claims)}.", '"none"'),
         (f"{shared}.{encoded(hmac.digest(secret, shared.encode(), hashlib.sha256))}", '"HS256"'),
-        (f"{head}.{encoded({**claims, 'more': 1})}.{signature}", "signature is wrong"),
-        (good[: good.rindex(".") + 5], "signature is wrong"),
-        (forger.sign(claims, jwk=forger.public(), jku=f"{issuer.url}/evil", x5u=issuer.url), "signature is wrong"),
+        (f"{head}.{encoded({**claims, 'more': 1})}.{signature}", "signature is invalid"),
+        (good[: good.rindex(".") + 5], "signature is invalid"),
+        (forger.sign(claims, jwk=forger.public(), jku=f"{issuer.url}/evil", x5u=issuer.url), "signature is invalid"),
         (issuer.keys[0].sign(claims, crit=["b64"]), "not a JSON Web Token"),
         (issuer.keys[2].sign(claims), "does not publish the key"),
         (issuer.token(sub=app, iss=f"{issuer.url}/evil"), "workloads.issuers"),

@@ -51,8 +51,8 @@ def test_all_refusals_look_the_same_and_the_audit_log_has_the_reasons(slapd, mak
         ("anna", "wrong", "the password is wrong"),
         ("anna", "", "the password is empty"),
         ("twin", password_of("twin"), "2 entries"),
-        ("a*", right, "no entry below dc=test"),
-        ("anna)(uid=*", right, "no entry below dc=test"),
+        ("a*", right, "no entry under dc=test"),
+        ("anna)(uid=*", right, "no entry under dc=test"),
     ]:
         assert attempt(node, name, password, expect=401).error == usual
         wait_for_audit(admin, reason)
@@ -134,7 +134,7 @@ def test_groups_of_all_kinds_give_roles_through_teams(slapd, make_node, command_
     assert [step["name"] for step in checked["steps"]] == steps
     assert checked["groups"] == [f"cn={name},ou=groups,dc=test" for name in ("sales", "shop", "unique", "unix")]
     assert {grant["role"] for grant in checked["grants"]} == {"viewer"}
-    assert "no entry below dc=test" in cli("ldap", "check", "nobody", expect=1).stdout
+    assert "no entry under dc=test" in cli("ldap", "check", "nobody", expect=1).stdout
 
     client = person(node, "anna")
     assert checked["grants"][0] in client.get("/v1/whoami").json()["grants"]

@@ -90,7 +90,7 @@ def test_a_running_node_goes_on_and_a_starting_one_says_what_it_waits_for(vault,
 
 def test_a_node_ends_with_the_cause_if_waiting_cannot_help(vault, make_node):
     vault.write_token("default")
-    assert "Vault denies transit/decrypt/config-center" in refusal(make_node(**vault.settings()))
+    assert "Vault denied access to transit/decrypt/config-center" in refusal(make_node(**vault.settings()))
     vault.write_token()
     assert "not trusted" in refusal(make_node(**vault.settings(vault_ca_file="")))
     assert "set vault.url" in refusal(make_node(**vault.settings(vault_url="")))

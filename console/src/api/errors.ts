@@ -24,8 +24,7 @@ export class ApiError extends Error {
   }
 }
 
-const proxyRefusesSize =
-  "a proxy has refused the request as too large (413). Raise its limit to the setting server.max_body";
+const proxyRefusesSize = "a proxy rejected the request as too large (413). Raise its limit to match server.max_body";
 
 export async function errorOf(response: Response): Promise<ApiError> {
   const [text] = await Promise.all([response.text(), loadErrors()]);

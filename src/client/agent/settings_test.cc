@@ -60,7 +60,7 @@ TEST(AgentSettings, ReportsTheLineOfEachError) {
 TEST(AgentSettings, RejectsTwoFilesWithTheSamePath) {
   EXPECT_THAT(mistakes_in("files:\n- {path: /a, config: dev/shop/default/a}\n- {path: /b, config: dev/shop/default/a}\n"
                           "- {path: /a, config: dev/shop/default/b}\n"),
-              HasSubstr("agent.yaml line 4: /a is there twice"));
+              HasSubstr("agent.yaml line 4: /a is listed twice"));
   EXPECT_EQ(mistakes_in("files:\n- {path: /a, config: dev/shop/default/a, command: x}\n"
                         "- {path: /a, config: dev/shop/default/a, command: y}\n"),
             "");
@@ -84,11 +84,11 @@ TEST(AgentSettings, AFileHasOneCompleteAction) {
   };
   EXPECT_EQ(mistake("signal: HUP, process: nginx"), "");
   EXPECT_EQ(mistake("url: 'http://[::1]:9090/-/reload?a=b', method: PUT"), "");
-  EXPECT_THAT(mistake("process: nginx"), HasSubstr("signal belongs together"));
-  EXPECT_THAT(mistake("signal: HUP, process: nginx, pid_file: /b"), HasSubstr("signal belongs together"));
+  EXPECT_THAT(mistake("process: nginx"), HasSubstr("signal must be used together"));
+  EXPECT_THAT(mistake("signal: HUP, process: nginx, pid_file: /b"), HasSubstr("signal must be used together"));
   EXPECT_THAT(mistake("command: x, url: 'http://a'"), HasSubstr("only one of"));
-  EXPECT_THAT(mistake("url: /reload"), HasSubstr("url must be like"));
-  EXPECT_THAT(mistake("url: 'http://a/b c'"), HasSubstr("url must be like"));
+  EXPECT_THAT(mistake("url: /reload"), HasSubstr("url must look like"));
+  EXPECT_THAT(mistake("url: 'http://a/b c'"), HasSubstr("url must look like"));
   EXPECT_THAT(mistake("method: GET"), HasSubstr("method requires url"));
 }
 
@@ -98,9 +98,9 @@ TEST(AgentSettings, RejectsObjectsThatCannotBeWritten) {
             "");
   EXPECT_EQ(mistake("{secret: a, variables: dev/}, {config_map: a, variables: dev/}"), "");
   EXPECT_THAT(mistake("{secret: a, variables: dev/}, {secret: a, files: [dev/]}"),
-              HasSubstr("secret/a is there twice"));
+              HasSubstr("secret/a is listed twice"));
   EXPECT_THAT(mistake("{secret: a, config_map: a, variables: dev/}"), HasSubstr("either config_map or secret"));
-  EXPECT_THAT(mistake("{secret: ../a, variables: dev/}"), HasSubstr("not a name of a Kubernetes object"));
+  EXPECT_THAT(mistake("{secret: ../a, variables: dev/}"), HasSubstr("not a valid Kubernetes object name"));
   EXPECT_THAT(mistake("{config_map: a, type: Opaque, variables: dev/}"), HasSubstr("a ConfigMap has no type"));
   EXPECT_THAT(mistake("{secret: a}"), HasSubstr("needs variables or files"));
   EXPECT_THAT(mistake("{secret: a, files: [{config: dev/shop/default/a}]}"), HasSubstr("key is missing"));

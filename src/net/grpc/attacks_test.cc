@@ -160,7 +160,7 @@ TEST_F(GrpcAttacks, ClientThatDoesNotReceive) {
   wait_until([&] { return usage.answers.used > 40'000'000; });
   EXPECT_EQ(connections(), 3u);  // the response has started
   clock.advance(seconds(30));
-  EXPECT_EQ(no_window.rest(), "11 the client receives too slowly");
+  EXPECT_EQ(no_window.rest(), "11 the client is reading too slowly");
   wait_until([&] { return usage.answers.used == 0; });
 }
 

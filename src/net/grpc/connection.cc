@@ -31,7 +31,7 @@ constexpr int kMaxReads = 16;
 constexpr std::string_view kNoRoomForRequest =
     "the node has reached its memory limit for requests; try again in a moment";
 constexpr std::string_view kNoRoomForAnswer =
-    "the node has reached its memory limit for responses, because clients receive slowly; try again in a moment";
+    "the node has reached its memory limit for responses because clients are reading slowly; try again in a moment";
 
 // "" when the call was cancelled, which is not an error.
 std::string fault_of(const std::exception_ptr& exception) {
@@ -298,7 +298,7 @@ void Connection::check(Mono now, std::int32_t credit) {
   http2_.add_credit(credit);
   busy_ = true;
   try {
-    if (is_late) http2_.fail(ErrorCode::enhance_your_calm, "the client receives too slowly");
+    if (is_late) http2_.fail(ErrorCode::enhance_your_calm, "the client is reading too slowly");
     check_frames(now);
     check_calls(now);
   } catch (const std::exception& e) {

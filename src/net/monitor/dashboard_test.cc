@@ -124,7 +124,7 @@ TEST(DashboardTemplate, ReportsErrorsWithTheirPosition) {
   EXPECT_THAT(complaint("panels: []\n"), HasSubstr("name is missing"));
   EXPECT_THAT(complaint("name: a\npanels: []\n"), HasSubstr("line 2: panels: is empty"));
   EXPECT_THAT(complaint("name: a\npanels: [{title: x, type: pie, query: y}]\n"),
-              HasSubstr("unknown type of panel \"pie\""));
+              HasSubstr("unknown panel type \"pie\""));
   EXPECT_THAT(complaint("name: a\npanels: [{title: x, type: graph}]\n"), HasSubstr("query is missing"));
   EXPECT_THAT(complaint("name: a\npanels: [{title: x, type: graph, query: y, queries: [{query: z}]}]\n"),
               HasSubstr("cannot be combined"));

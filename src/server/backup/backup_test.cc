@@ -180,7 +180,7 @@ TEST_F(BackupTest, StopsTheVerification) {
 TEST_F(BackupTest, NeedsItsEncryptionKey) {
   ASSERT_TRUE(backed_up(file_));
   EXPECT_THAT(verified(file_, Level::checksums, "another key").error().message,
-              HasSubstr("needs another encryption key"));
+              HasSubstr("needs a different encryption key"));
   EXPECT_THAT(verified(file_, Level::checksums, "").error().message, HasSubstr("is encrypted"));
 }
 
@@ -324,7 +324,7 @@ TEST_F(BackupTest, RejectsFilesThatAreNotInTheManifest) {
   EXPECT_THAT(verified(file_, Level::checksums, "").error().message, HasSubstr("not in its manifest"));
   std::ofstream(folder_.path() / "archive.dump") << "A dump";
   pack_by_hand({"manifest.json", "state.db", "archive.dump"});
-  EXPECT_THAT(verified(file_, Level::checksums, "").error().message, HasSubstr("the dump of the archive"));
+  EXPECT_THAT(verified(file_, Level::checksums, "").error().message, HasSubstr("the archive dump"));
 }
 
 TEST_F(BackupTest, ContainsOnlyManifestAndStateWithoutAnArchive) {
@@ -338,7 +338,7 @@ TEST_F(BackupTest, ContainsOnlyManifestAndStateWithoutAnArchive) {
 
 TEST_F(BackupTest, RejectsOtherFiles) {
   std::ofstream(file_) << "something else";
-  EXPECT_THAT(verified(file_).error().message, HasSubstr("is not a backup"));
+  EXPECT_THAT(verified(file_).error().message, HasSubstr("is not a config-center backup"));
   EXPECT_EQ(verified(folder_.path() / "nowhere").error().code, Code::not_found);
 }
 

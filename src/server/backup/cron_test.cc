@@ -69,7 +69,7 @@ TEST(Cron, NamesTheInvalidPart) {
   EXPECT_THAT(error_of("30-10 3 * * *"), HasSubstr("minute"));
   EXPECT_THAT(error_of("1,,2 3 * * *"), HasSubstr("minute"));
   EXPECT_THAT(error_of("TZ=Mars/Olympus 0 3 * * *"), HasSubstr("Mars/Olympus"));
-  EXPECT_THAT(error_of("0 0 31 2 *"), HasSubstr("has no next time"));
+  EXPECT_THAT(error_of("0 0 31 2 *"), HasSubstr("would never run"));
 }
 
 TEST(Cron, ComputesTheNextTimes) {

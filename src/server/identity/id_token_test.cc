@@ -113,7 +113,7 @@ TEST_F(IdTokenTest, ChecksEachClaim) {
 TEST_F(IdTokenTest, AcceptsOnlyKeysOfTheProvider) {
   const SigningKey forger = rsa_key("one"), newer = rsa_key("three");
   EXPECT_THAT(verify_id_token(forger.sign(claims_of_login(), "RS256"), set_of({&key()}), kExpected).error().message,
-              HasSubstr("signature is wrong"));
+              HasSubstr("signature is invalid"));
   EXPECT_EQ(verify_id_token(newer.sign(claims_of_login(), "RS256"), set_of({&key()}), kExpected).error().code,
             Code::not_found);
 

@@ -195,7 +195,7 @@ TEST_F(RedisCopyTest, KeepsTheCopyOfAnotherCluster) {
   ASSERT_TRUE(redis.exchange());
   Leader& leader = lead();
   ASSERT_TRUE(eventually([&] { return !leader.status.read().error.empty(); }));
-  EXPECT_THAT(leader.status.read().error, HasSubstr("copy of another cluster"));
+  EXPECT_THAT(leader.status.read().error, HasSubstr("belong to another cluster"));
   EXPECT_EQ(redis.ask({"DBSIZE"})->number, 1);
 }
 

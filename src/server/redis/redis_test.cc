@@ -69,7 +69,7 @@ TEST_F(RedisTest, AppliesATransactionCompletelyOrNotAtAll) {
 TEST_F(RedisTest, StopsWaitingAtTheTimeout) {
   Redis hasty = server.connect({.clock = clock, .each = 100ms}).value();
   server.signal(SIGSTOP);
-  EXPECT_THAT(hasty.ask({"PING"}).error().message, HasSubstr("does not answer in time"));
+  EXPECT_THAT(hasty.ask({"PING"}).error().message, HasSubstr("did not respond in time"));
   server.signal(SIGCONT);
 }
 
@@ -95,7 +95,7 @@ TEST_F(RedisTest, AcceptsAServerOnlyIfItIsThePrimary) {
   EXPECT_TRUE(still_primary(found->redis, alone, {.clock = clock}));
 
   ASSERT_TRUE(redis.ask({"REPLICAOF", "127.0.0.1", "1"}));
-  EXPECT_THAT(still_primary(found->redis, alone, {.clock = clock}).error().message, HasSubstr("is no primary"));
+  EXPECT_THAT(still_primary(found->redis, alone, {.clock = clock}).error().message, HasSubstr("is not a primary"));
   EXPECT_FALSE(find_primary(alone, {.clock = clock}));
 }
 

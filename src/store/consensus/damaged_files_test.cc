@@ -142,7 +142,7 @@ TEST_F(RecoveryTest, RejectsALogWithoutItsBeginning) {
   FakeStateMachine machine;
   const Error error = refused(options(), machine);
   EXPECT_EQ(error.code, Code::corruption);
-  EXPECT_THAT(error.message, HasSubstr("beginning"));
+  EXPECT_THAT(error.message, HasSubstr("is missing everything before"));
 }
 
 TEST_F(RecoveryTest, RejectsADamagedSegmentAndKeepsIt) {

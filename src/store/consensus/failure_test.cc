@@ -146,9 +146,9 @@ TEST_F(FailureTest, RejectsProposalsBeforeTheDiskIsFull) {
   demanding.min_free_disk = ~std::uint64_t{0};
   auto log = opened(demanding, machine);
   ASSERT_TRUE(log);
-  expect_unavailable(ask(*log, "x").get(), "make room");
+  expect_unavailable(ask(*log, "x").get(), "free up space");
   EXPECT_EQ(log->status().role, Role::leader);
-  EXPECT_THAT(log->status().error, HasSubstr("make room"));
+  EXPECT_THAT(log->status().error, HasSubstr("free up space"));
 }
 
 TEST_F(FailureTest, AcceptsEssentialCommandsOnANearlyFullDisk) {
@@ -158,10 +158,10 @@ TEST_F(FailureTest, AcceptsEssentialCommandsOnANearlyFullDisk) {
   auto log = opened(demanding, machine);
   ASSERT_TRUE(log);
   const auto refused = ask(*log, "x").get();
-  expect_unavailable(refused, "make room");
+  expect_unavailable(refused, "free up space");
   EXPECT_TRUE(nothing_was_done(refused.error())) << refused.error().message;
   EXPECT_TRUE(ask(*log, "essential: forget").get());
-  expect_unavailable(ask(*log, "y").get(), "make room");
+  expect_unavailable(ask(*log, "y").get(), "free up space");
   ASSERT_TRUE(log->flush());
   EXPECT_EQ(texts(machine), (std::vector<std::string>{"essential: forget"}));
 }
@@ -296,7 +296,7 @@ TEST_F(FullDiskTest, RejectsAndAcceptsProposalsAsFreeSpaceChanges) {
   EXPECT_TRUE(ask(*log, "before").get());
   ASSERT_TRUE(eventually([&] { return std::filesystem::exists(guarded.directory / "open-2"); }));
   fill(2u << 20);
-  expect_unavailable(ask(*log, "full").get(), "make room");
+  expect_unavailable(ask(*log, "full").get(), "free up space");
   std::filesystem::remove(disk / "ballast");
   ASSERT_TRUE(accepted_at_last(*log, "after"));
   EXPECT_EQ(texts(machine), (std::vector<std::string>{"before", "after"}));

@@ -231,7 +231,7 @@ TEST_F(GroupTest, RejectsChangesButNotReadsWhenAllDisksAreFull) {
     answered.get_future().get();
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, Code::unavailable);
-    EXPECT_THAT(refused.error().message, HasSubstr("make room"));
+    EXPECT_THAT(refused.error().message, HasSubstr("free up space"));
     EXPECT_TRUE(barrier(id));
   }
   for (auto& [id, node] : nodes)

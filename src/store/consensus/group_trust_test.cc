@@ -151,7 +151,7 @@ TEST_F(GroupTrustTest, ObserverCannotTakeTheMemberIdOfAVoter) {
   claimed.member = member_id(*attacker, 2);
   claimed.formed = false;  // as after the loss of its data folder
   (*attacker)->set_info(claimed);
-  EXPECT_THAT(attacker->refusal().second.message, testing::HasSubstr("that of another node"));
+  EXPECT_THAT(attacker->refusal().second.message, testing::HasSubstr("belongs to another node"));
   expect_agreement();
 }
 

@@ -592,9 +592,9 @@ TEST_F(LargeStateGroup, NodeWithTheOnlyStateKeepsLeadershipAndVote) {
     });
   };
   EXPECT_TRUE(is_refused({.kind = Change::Kind::transfer, .node = 1}, "node 1 has lost its state"));
-  EXPECT_TRUE(is_refused({.kind = Change::Kind::step_down}, "no other voter is reachable and has a state"));
-  EXPECT_TRUE(is_refused({.kind = Change::Kind::remove, .node = 3}, "the only voter with a state"));
-  EXPECT_TRUE(is_refused({.kind = Change::Kind::demote, .node = 3}, "the only voter with a state"));
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::step_down}, "no other voter is reachable and has the state"));
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::remove, .node = 3}, "the only voter that has the state"));
+  EXPECT_TRUE(is_refused({.kind = Change::Kind::demote, .node = 3}, "the only voter that has the state"));
 }
 
 }  // namespace

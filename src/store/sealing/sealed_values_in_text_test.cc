@@ -55,8 +55,8 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
   for (const std::string_view value : {std::string_view("correct-horse"), kHard, std::string_view("two\nlines")}) {
     EXPECT_EQ(refused(Format::yaml, "url: db://shop:" + sealed(value) + "@db\n"), "");
     const std::string as_key = "{\"" + sealed(value) + "\": 1, \"" + sealed(value) + "\": 2}";
-    EXPECT_THAT(refused(Format::json, as_key), testing::StartsWith("an encrypted value must be a text"));
-    EXPECT_THAT(refused(Format::yaml, "key: |\n  " + sealed(value) + "\n"), testing::HasSubstr("behind its key"));
+    EXPECT_THAT(refused(Format::json, as_key), testing::StartsWith("an encrypted value must be a string"));
+    EXPECT_THAT(refused(Format::yaml, "key: |\n  " + sealed(value) + "\n"), testing::HasSubstr("follows its key"));
     EXPECT_THAT(refused(Format::text, "a\n" + sealed(value).substr(0, 60)),
                 testing::StartsWith("line 2: an encrypted value is incomplete"));
     EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + sealed(value) + "]]></a>"), testing::HasSubstr("CDATA"));
@@ -64,7 +64,7 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
   std::string many;
   for (std::size_t i = 0; i <= kMaxValues; ++i)
     many += fmt::format("a{}={}\n", i, sealed("x"));
-  EXPECT_THAT(refused(Format::properties, many), testing::HasSubstr("make all of the config secret"));
+  EXPECT_THAT(refused(Format::properties, many), testing::HasSubstr("make the whole config secret"));
 }
 
 TEST(SealedValues, AreRefusedInADocumentThatIsSlowToParse) {

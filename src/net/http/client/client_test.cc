@@ -86,8 +86,9 @@ TEST(ErrorOf, DerivesAnErrorFromTheStatusOfOtherServers) {
     EXPECT_THAT(error.message, HasSubstr("502 Bad Gateway"));
   }
   EXPECT_EQ(error_of({.status = 404, .headers = {}, .body = ""}).code, Code::not_found);
-  EXPECT_THAT(error_of({.status = 404, .headers = {}, .body = ""}).message, HasSubstr("check the url"));
-  EXPECT_THAT(error_of({.status = 503, .headers = {}, .body = ""}).message, HasSubstr("no response from a node"));
+  EXPECT_THAT(error_of({.status = 404, .headers = {}, .body = ""}).message, HasSubstr("check the URL"));
+  EXPECT_THAT(error_of({.status = 503, .headers = {}, .body = ""}).message,
+              HasSubstr("no response from a config-center node"));
 }
 
 struct HttpClient : ServerTest {
@@ -396,7 +397,7 @@ TEST_F(HttpClient, ReportsAServerWithoutTls) {
   start();
   const auto answer = Client::make({.url = "https://127.0.0.1:" + std::to_string(port())})->send({.target = "/hello"});
   ASSERT_FALSE(answer);
-  EXPECT_THAT(answer.error().message, HasSubstr("write http://"));
+  EXPECT_THAT(answer.error().message, HasSubstr("use http://"));
 }
 
 TEST_F(HttpClient, ChoosesATokenForEachConnectionBeforeItsRequest) {

@@ -101,7 +101,7 @@ TEST_F(HostCheckTest, ComparesSoftwareWithVersionRanges) {
 TEST_F(HostCheckTest, RejectsAUsedPortUnlessTheInstallationUsesIt) {
   EXPECT_EQ(verdict("port 8848"), Verdict::pass);
   EXPECT_EQ(verdict("port 7848"), Verdict::fail);
-  EXPECT_THAT(in_english(find("port 7848").message), HasSubstr("the node's Raft needs it"));
+  EXPECT_THAT(in_english(find("port 7848").message), HasSubstr("the node's Raft listener needs it"));
   facts.installed = true;
   EXPECT_EQ(verdict("port 7848"), Verdict::warn);
 }

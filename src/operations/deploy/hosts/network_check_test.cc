@@ -99,7 +99,7 @@ TEST_F(NetworkCheck, ReportsUnreachableAndSlowConnections) {
   const auto findings = check_network(topology, topology.hosts[0], network);
   const CheckResult ports = find(findings, "ports of b");
   EXPECT_EQ(ports.verdict, Verdict::fail);
-  EXPECT_THAT(in_english(ports.message), HasSubstr("(the node's Raft)"));
+  EXPECT_THAT(in_english(ports.message), HasSubstr("(the node's Raft listener)"));
   EXPECT_EQ(find(findings, "bandwidth to b").verdict, Verdict::fail);
   EXPECT_EQ(in_english(find(findings, "bandwidth to b").message), "94 Mbps, required 1000");
   EXPECT_EQ(find(findings, "bandwidth").verdict, Verdict::not_tested);

@@ -50,13 +50,13 @@ TEST_F(SystemCheckTest, AcceptsOnlyDebian12And13) {
 }
 
 TEST_F(SystemCheckTest, RefusesAPackageThatTheHostCannotRun) {
-  EXPECT_EQ(find("a", "package of config-center").verdict, Verdict::pass);
-  EXPECT_EQ(find("c", "package of config-center").verdict, Verdict::pass);
+  EXPECT_EQ(find("a", "config-center package").verdict, Verdict::pass);
+  EXPECT_EQ(find("c", "config-center package").verdict, Verdict::pass);
   release.dependencies = "libc6 (>= 2.41)";
-  EXPECT_THAT(in_english(find("a", "package of config-center").message), HasSubstr("built on Debian 12"));
-  EXPECT_EQ(find("c", "package of config-center").verdict, Verdict::pass);
+  EXPECT_THAT(in_english(find("a", "config-center package").message), HasSubstr("built on Debian 12"));
+  EXPECT_EQ(find("c", "config-center package").verdict, Verdict::pass);
   release.architecture = "arm64";
-  EXPECT_EQ(find("c", "package of config-center").verdict, Verdict::fail);
+  EXPECT_EQ(find("c", "config-center package").verdict, Verdict::fail);
 }
 
 TEST_F(SystemCheckTest, RefusesAHostWhoseSourcesLackAPackage) {
@@ -68,35 +68,35 @@ TEST_F(SystemCheckTest, RefusesAHostWhoseSourcesLackAPackage) {
 }
 
 TEST_F(SystemCheckTest, RefusesAReplicaWithAnotherVersionOfPostgresql) {
-  EXPECT_EQ(find("b", "version of PostgreSQL").verdict, Verdict::pass);
+  EXPECT_EQ(find("b", "PostgreSQL version").verdict, Verdict::pass);
   facts["b"] = debian("13");
-  EXPECT_EQ(find("a", "version of PostgreSQL").verdict, Verdict::pass);
-  EXPECT_EQ(find("b", "version of PostgreSQL").verdict, Verdict::fail);
+  EXPECT_EQ(find("a", "PostgreSQL version").verdict, Verdict::pass);
+  EXPECT_EQ(find("b", "PostgreSQL version").verdict, Verdict::fail);
   facts["a"] = debian("13");
-  EXPECT_EQ(in_english(find("b", "version of PostgreSQL").message), "has version 17");
+  EXPECT_EQ(in_english(find("b", "PostgreSQL version").message), "has version 17");
   facts.erase("a");
-  EXPECT_EQ(find("b", "version of PostgreSQL").verdict, Verdict::not_tested);
+  EXPECT_EQ(find("b", "PostgreSQL version").verdict, Verdict::not_tested);
 }
 
 TEST_F(SystemCheckTest, RefusesADatabaseHostThatWasUpgradedInPlace) {
   facts["a"] = debian("13");
   facts["a"].postgresql_clusters = {15};
   facts["a"].packages["postgresql"] = "17+278";
-  EXPECT_EQ(find("a", "version of PostgreSQL").verdict, Verdict::fail);
-  EXPECT_THAT(in_english(find("a", "version of PostgreSQL").message), HasSubstr("15, 17"));
+  EXPECT_EQ(find("a", "PostgreSQL version").verdict, Verdict::fail);
+  EXPECT_THAT(in_english(find("a", "PostgreSQL version").message), HasSubstr("15, 17"));
 }
 
 TEST_F(SystemCheckTest, AcceptsAnOlderRedisOnlyAsThePrimary) {
   facts["b"] = debian("13");
-  EXPECT_EQ(find("a", "version of Redis").verdict, Verdict::pass);
-  EXPECT_EQ(find("b", "version of Redis").verdict, Verdict::pass);
+  EXPECT_EQ(find("a", "Redis version").verdict, Verdict::pass);
+  EXPECT_EQ(find("b", "Redis version").verdict, Verdict::pass);
   facts["b"].redis_runs = true;
-  EXPECT_EQ(find("a", "version of Redis").verdict, Verdict::fail) << "it would start as a replica";
+  EXPECT_EQ(find("a", "Redis version").verdict, Verdict::fail) << "it would start as a replica";
   facts["a"].redis_runs = true;
-  EXPECT_EQ(find("a", "version of Redis").verdict, Verdict::warn) << "it is replaced next";
+  EXPECT_EQ(find("a", "Redis version").verdict, Verdict::warn) << "it is replaced next";
 
   facts = {{"a", debian("13")}, {"b", debian("12")}};
-  EXPECT_EQ(find("b", "version of Redis").verdict, Verdict::fail);
+  EXPECT_EQ(find("b", "Redis version").verdict, Verdict::fail);
 }
 
 }  // namespace

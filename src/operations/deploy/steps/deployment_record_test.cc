@@ -79,7 +79,7 @@ TEST_F(DeploymentRecordsTest, RollBackToTheLastDifferentSuccessfulDeployment) {
 TEST_F(DeploymentRecordsTest, ListExistingOnesIfOneIsMissing) {
   EXPECT_FALSE(records.last_good());
   keep(1, "one");
-  EXPECT_THAT(records.find(7).error().message, HasSubstr("there are: 1"));
+  EXPECT_THAT(records.find(7).error().message, HasSubstr("available: 1"));
 }
 
 TEST(NodesOfARecord, KeepTheReleaseBeforeIfTheOperationWasUndoneOrDidNotStartThem) {

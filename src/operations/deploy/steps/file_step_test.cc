@@ -47,7 +47,7 @@ TEST_F(StepScripts, ValidateAFileBeforeReplacingIt) {
   ASSERT_TRUE(write_file(settings(), "old\n"));
   EXPECT_THAT(
       in_english(message_of_script(run(step_for({.content = "bad\n", .validator = "grep good {}"}).action).errors)),
-      HasSubstr("its validation failed"));
+      HasSubstr("validation failed"));
   EXPECT_EQ(read_file(settings()).value(), "old\n");
   const Step step = step_for({.content = "it's good\n", .validator = "grep good {}"});
   EXPECT_TRUE(succeeds(step.action));

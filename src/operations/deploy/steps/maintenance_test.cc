@@ -33,8 +33,8 @@ TEST(Updates, UpdateReplicasBeforePrimariesAndWaitForEach) {
                           "after db2", "updates of nodes", "after the nodes", "updates of db1", "after db1"));
   EXPECT_TRUE(stages[6].one_host_after_the_other);
   EXPECT_THAT(stages[6].comes_last, HasSubstr("\nis_leader </dev/null\n"));
-  EXPECT_TRUE(std::ranges::any_of(
-      stages[5].steps, [](const Step& step) { return in_english(step.name) == "replication of PostgreSQL"; }));
+  EXPECT_TRUE(std::ranges::any_of(stages[5].steps,
+                                  [](const Step& step) { return in_english(step.name) == "PostgreSQL replication"; }));
 }
 
 TEST(Cleaning, KeepsTheFilesThatDestroyRestores) {

@@ -29,7 +29,7 @@ TEST_F(HostScript, SaysPhrasesBetweenTheOutputOfPrograms) {
       run(host_script("common", "echo before; say file_validation_failed output=\"$text\"; echo after",
                       {{"text", "a=b\n%s"}}))
           .output);
-  EXPECT_EQ(sentence_of(message, ErrorLanguage::english), "before\nits validation failed: a=b\n%s\nafter");
+  EXPECT_EQ(sentence_of(message, ErrorLanguage::english), "before\nvalidation failed: a=b\n%s\nafter");
   EXPECT_EQ(sentence_of(message, ErrorLanguage::chinese), "before\n校验失败：a=b\n%s\nafter");
 }
 

@@ -162,7 +162,7 @@ TEST(Topology, RejectsTwoSourcesOfOneSecret) {
   EXPECT_THAT(with("backup: {storage: {credentials: a b, credentials_file: c}}\n"), HasSubstr("are both set"));
   EXPECT_THAT(refusal("name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents:\n  database: {primary: a}\n"
                       "  app: {hosts: [a], settings: {database.password_file: pg}}\n"),
-              HasSubstr("is the file secrets/database"));
+              HasSubstr("is in the file secrets/database"));
 }
 
 TEST(Topology, AcceptsCredentialsAsAMappingAndAHealthCheckAsAList) {
@@ -263,7 +263,7 @@ TEST(Topology, RejectsContradictorySettings) {
   EXPECT_THAT(with("  database: {primary: a, settings: {port: 5433}}\n"),
               HasSubstr("port is computed from the topology"));
   EXPECT_THAT(refusal("name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents: {app: {hosts: [a], data_dir: /home/x}}\n"),
-              HasSubstr("cannot access files below /home"));
+              HasSubstr("cannot access files under /home"));
   EXPECT_THAT(refusal("name: x\nhosts: {db-1: {address: 1.1.1.1}, db_1: {address: 1.1.1.2}}\n"
                       "components: {app: {hosts: [db-1]}, database: {primary: db-1, replicas: [db_1]}}\n"),
               HasSubstr("the same replication slot"));

@@ -227,7 +227,7 @@ TEST_F(SettingsTest, RequiresPeersWithUniqueIdsAndAddresses) {
     return peers ? "accepted" : peers.error().message;
   };
   EXPECT_EQ(refusal("1@a:1, 2@[::1]:7848"), "accepted");
-  EXPECT_THAT(refusal("1@a:1,1@b:1"), HasSubstr("node_id 1 is given twice"));
+  EXPECT_THAT(refusal("1@a:1,1@b:1"), HasSubstr("node_id 1 is listed twice"));
   EXPECT_THAT(refusal("1@a:1,2@a:1"), AllOf(HasSubstr("nodes 1 and 2"), HasSubstr("a:1")));
   EXPECT_THAT(refusal("2@a:1,3@b:1"), HasSubstr("this node, 1"));
   for (const char* junk : {"a:1", "1@a", "1@:1", "1@a:0", "1@a:65536", "1@a:x"})
@@ -253,11 +253,12 @@ TEST_F(SettingsTest, RequiresASecretForACluster) {
   EXPECT_EQ(refusal(""), "accepted");
   EXPECT_EQ(refusal("peers: 1@a:1"), "accepted") << "there is no other node";
   for (const char* several : {"peers: '1@a:1,2@b:1'", "join: true"}) {
-    EXPECT_THAT(refusal(several), AllOf(HasSubstr("raft.secret is missing"), HasSubstr("openssl rand -hex 32"),
-                                        HasSubstr("all nodes, the same"), HasSubstr("CONFIG_CENTER_RAFT_SECRET")));
+    EXPECT_THAT(refusal(several),
+                AllOf(HasSubstr("raft.secret is missing"), HasSubstr("openssl rand -hex 32"),
+                      HasSubstr("the same value on all nodes"), HasSubstr("CONFIG_CENTER_RAFT_SECRET")));
     EXPECT_EQ(refusal(several + (", secret: " + std::string(32, 's'))), "accepted");
   }
-  EXPECT_THAT(refusal("secret: short"), HasSubstr("raft.secret has 5 bytes, at least 32"));
+  EXPECT_THAT(refusal("secret: short"), HasSubstr("raft.secret is 5 bytes long, but must be at least 32"));
 }
 
 TEST_F(SettingsTest, RequiresAllTlsFilesBetweenNodes) {
@@ -320,10 +321,10 @@ TEST_F(SettingsTest, RejectsSecretFilesThatOthersCanRead) {
   };
   EXPECT_EQ(checked(0640), "0 warnings");
   EXPECT_EQ(checked(0644), "1 warnings");
-  EXPECT_THAT(checked(0602), AllOf(HasSubstr("may change"), HasSubstr(secret.string()), HasSubstr("chmod")));
+  EXPECT_THAT(checked(0602), AllOf(HasSubstr("can modify"), HasSubstr(secret.string()), HasSubstr("chmod")));
   environment_["APP_ENV"] = "production";
   EXPECT_EQ(checked(0600), "0 warnings");
-  EXPECT_THAT(checked(0644), AllOf(HasSubstr("may read"), HasSubstr("security.jwt_secret_file")));
+  EXPECT_THAT(checked(0644), AllOf(HasSubstr("can read"), HasSubstr("security.jwt_secret_file")));
   open_folder(false);
   EXPECT_EQ(checked(0644), "0 warnings") << "others do not get there";
 }
@@ -341,7 +342,7 @@ TEST_F(SettingsTest, RejectsASettingsFileWithSecretsThatOthersCanRead) {
   const std::string with_secret = "cache: {password: hunter2}";
   EXPECT_EQ(checked(with_secret, 0644), "1 warnings");
   environment_["APP_ENV"] = "production";
-  EXPECT_THAT(checked(with_secret, 0644), AllOf(HasSubstr("may read"), HasSubstr("cache.password")));
+  EXPECT_THAT(checked(with_secret, 0644), AllOf(HasSubstr("can read"), HasSubstr("cache.password")));
   EXPECT_EQ(checked(with_secret, 0640), "0 warnings");
   EXPECT_EQ(checked("log: {level: warn}", 0755), "0 warnings");
 }
@@ -395,8 +396,8 @@ TEST_F(SettingsTest, RejectsMissingShortAndWellKnownSecretsInProduction) {
   };
   EXPECT_THAT(refused(""), HasSubstr("missing"));
   EXPECT_THAT(refused("short"), HasSubstr("32"));
-  EXPECT_THAT(refused(std::string(40, 'a')), HasSubstr("few different characters"));
-  EXPECT_THAT(refused("abababab1212121212ababababababababab"), HasSubstr("few different characters"));
+  EXPECT_THAT(refused(std::string(40, 'a')), HasSubstr("few distinct characters"));
+  EXPECT_THAT(refused("abababab1212121212ababababababababab"), HasSubstr("few distinct characters"));
   EXPECT_THAT(refused("Geheimnis!Geheimnis!Geheimnis!Geheimnis!"), HasSubstr("repeats a pattern"));
   EXPECT_THAT(refused("abcdefgh12345678abcdefgh12345678"), HasSubstr("repeats a pattern"));
   EXPECT_THAT(refused("abcdefgh12345678abcdefgh12345678x7"), HasSubstr("can be guessed"));

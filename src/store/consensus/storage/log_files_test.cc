@@ -178,14 +178,14 @@ TEST_F(LogFilesTest, AcceptsAGapOnlyIfTheSnapshotCoversIt) {
   append({3});
   ASSERT_TRUE(reopen());
   std::filesystem::remove(folder.path() / "0000000000000002-0000000000000002");
-  expect_refused("lacks a segment before entry 3");
+  expect_refused("is missing a segment before entry 3");
   ASSERT_TRUE(write_snapshot_record(folder.path(), {.point = point(2, 2)}));
   EXPECT_THAT(terms(), ElementsAre(3));
 }
 
 TEST_F(LogFilesTest, RefusesALogWithoutItsVote) {
   std::filesystem::remove(folder.path() / "vote");
-  expect_refused("lacks its vote");
+  expect_refused("is missing its vote");
 }
 
 TEST_F(LogFilesTest, NoticesAFlippedBitInEveryByteOfEveryFile) {

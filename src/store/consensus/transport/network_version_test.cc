@@ -76,7 +76,7 @@ TEST_F(VersionTest, ReportsAnAcceptorWithAnotherProtocol) {
   other.handshake(asio::ssl::stream_base::server, ignored);
   const Error why = one->refusal().second;
   EXPECT_EQ(why.code, Code::invalid_argument);
-  EXPECT_THAT(why.message, HasSubstr("another version of the protocol"));
+  EXPECT_THAT(why.message, HasSubstr("a different version of the peer protocol"));
 }
 
 TEST_F(VersionTest, TellsAnOldNodeWhichVersionItNeeds) {
@@ -86,7 +86,7 @@ TEST_F(VersionTest, TellsAnOldNodeWhichVersionItNeeds) {
     const Error why = each->refusal().second;
     EXPECT_EQ(why.code, Code::invalid_argument);
     EXPECT_THAT(why.message, HasSubstr("uses version 6"));
-    EXPECT_THAT(why.message, HasSubstr("node 2 knows only version 5"));
+    EXPECT_THAT(why.message, HasSubstr("node 2 only supports version 5"));
     EXPECT_TRUE(each->look([&] { return each->mets.empty(); }));
   }
 }
