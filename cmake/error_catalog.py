@@ -39,7 +39,9 @@ def entries_of(file):
             if not re.fullmatch(r"[a-z][a-z0-9_]*", reason) or set(sentences) != {"en", "zh"}:
                 sys.exit(f"{file}: {reason} needs a name in snake_case, and the sentences en and zh")
             english, chinese = sentences["en"], sentences["zh"]
-            if set(fields_of(english)) != set(fields_of(chinese)):
+            # Chinese has no use for a number that only selects a plural.
+            shown = {name for name, form in FIELD.findall(english) if not form.startswith("|")}
+            if not shown <= set(fields_of(chinese)) <= set(fields_of(english)):
                 sys.exit(f"{file}: the sentences of {reason} have different fields")
             if ADDED_LATER & set(fields_of(english)):
                 sys.exit(f"{file}: {reason} may not have a field named context or advice")

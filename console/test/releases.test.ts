@@ -162,7 +162,7 @@ test("a schema with keywords that have no effect is saved with a warning", async
   });
   const opened = await console.open("/apps/legacy/prod/default/a.yaml?tab=schema");
   const schema = opened.getByRole("region", { name: pattern });
-  const warning = /line 1: .* ignores keywords beside \$ref: maximum; put the \$ref into allOf/;
+  const warning = /line 1: .* ignores keywords next to \$ref: maximum\. Wrap the \$ref in allOf/;
   await schema.getByRole("button", { name: "Edit" }).click();
   await schema.getByRole("button", { name: "Check" }).click();
   await schema.getByText(warning).waitFor();

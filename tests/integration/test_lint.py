@@ -41,9 +41,10 @@ def test_some_warnings_need_a_given_parser(lint, tmp_path):
     assert lint("a.properties", "a.yaml").stdout == ""
     told = lint("a.properties", "a.yaml", "--reader", "typesafe-config", "--reader", "go-yaml").stdout.splitlines()
     assert told == [
-        "a.properties:1:1: warning: key with a value, and with other keys below it; Typesafe Config: no value. Rename one of them [properties-parent-key]",
-        "a.yaml:2:1: warning: key that differs from another one only in case; go-yaml: one key when read with viper or agollo. "
-        "Keep one of the two [yaml-case]",
+        "a.properties:1:1: warning: the key has both a value and nested keys: Typesafe Config treats it as having no value. "
+        "Rename one of them [properties-parent-key]",
+        "a.yaml:2:1: warning: the key differs from another only in case: go-yaml treats it as the same key when used through viper or agollo. "
+        "Keep only one of them [yaml-case]",
     ]
 
 

@@ -134,7 +134,7 @@ def test_keywords_without_effect_are_reported(admin, cli, app, tmp_path):
     for dry_run in (["--dry-run"], []):
         told = cli("schema", "set", pattern, "--file", file, *dry_run).stderr
         assert (
-            f"warning: {pattern}:11:4: up to draft 7, JSON Schema ignores keywords beside $ref: maximum. Put the $ref into allOf"
+            f"warning: {pattern}:11:4: up to draft 7, JSON Schema ignores keywords next to $ref: maximum. Wrap the $ref in allOf"
             in told
         )
     [warning] = put_schema(admin, pattern, schema, dry_run="true")["warnings"]

@@ -3,6 +3,7 @@
 import pytest
 
 from client import config
+from command import Command
 
 AMBIGUOUS = b"country: CN\nmode: 0644\n"
 
@@ -15,7 +16,7 @@ def test_every_way_to_publish_returns_the_same_warnings(admin, cli, app, key, tm
     wanted = [("yaml-leading-zero", 2, 7)]
     [warning] = admin.publish(key, AMBIGUOUS)["warnings"]
     assert codes([warning]) == wanted
-    assert warning["text"] == "mode: 0644" and warning["write"] == '"0644" if it is a text'
+    assert warning["text"] == "mode: 0644" and warning["write"] == "Quote it if you mean the string"
     assert {"readers": ["serde_yaml"], "reads": '"0644"'} in warning["readings"]
 
     saved = admin.put(f"/v1/drafts/{key}", b"# draft\n" + AMBIGUOUS, expect=200).json()
@@ -35,8 +36,28 @@ def test_every_way_to_publish_returns_the_same_warnings(admin, cli, app, key, tm
     file.write_bytes(b"a: 0755\n")
     for dry_run in (["--dry-run"], []):
         done = cli("publish", key, "--file", str(file), *dry_run)
-        assert f"warning: {key}:1:4: value 0755 is read differently; " in done.stderr
+        assert f"warning: {key}:1:4: value 0755 is ambiguous: " in done.stderr
     assert "warnings" not in admin.publish(key, b"a: 1\n")
+
+
+def test_warnings_are_in_the_language_of_the_user(cli, node, app, key, tmp_path):
+    chinese = Command(cli.home, node, LANG="zh_CN.UTF-8")
+    file = tmp_path / "configs" / "default" / "other.yaml"
+    file.parent.mkdir(parents=True)
+    file.write_bytes(AMBIGUOUS)
+    wanted = "值 0644 有歧义：Spring Boot、PyYAML 和 go-yaml 会解析为 420；"
+    assert wanted in chinese("lint", file).stdout
+    assert wanted in chinese("publish", key, "--file", file, "--dry-run").stderr
+    assert wanted in chinese("publish", key, "--file", file).stderr
+    assert wanted in chinese("apply", tmp_path / "configs", "--to", f"dev/{app}").stderr
+
+
+def test_an_import_from_spring_warns_only_about_spring_boot(cli, app, tmp_path):
+    (tmp_path / "repo").mkdir()
+    (tmp_path / "repo" / f"{app}.yml").write_text("country: NO\n---\nday: 2026-12-18\n")
+    told = cli("apply", tmp_path / "repo", "--to", "dev", "--from", "spring", "--dry-run").stderr
+    assert "Spring Boot reads NO as false. Quote it if you mean the string" in told
+    assert "PyYAML" not in told
 
 
 def test_history_contains_the_warnings_of_a_release(admin, cli, key):
@@ -118,5 +139,5 @@ def test_environment_can_reject_warnings(admin, cli, app, strict, tmp_path):
 
 def test_every_way_to_publish_rejects_what_no_common_parser_accepts(admin, key):
     assert (
-        "line 2, column 1: key 0x1 is the same value" in admin.put(config(key), b"1: a\n0x1: b\n", expect=400).error[1]
+        "line 2, column 1: key 0x1 has the same value" in admin.put(config(key), b"1: a\n0x1: b\n", expect=400).error[1]
     )

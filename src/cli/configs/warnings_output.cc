@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include "base/errors.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "contract/configs/check.h"
+#include "documents/formats/errors.h"
 #include "documents/lint/problem.h"
 
 namespace cc::cli {
@@ -16,6 +18,13 @@ std::string sentence(const contract::Warning& warning) {
   if (const auto& known = warning.sentence)
     return translated_error(restore_error(Code::invalid_argument, known->reason, known->values, warning.message));
   return lint::sentence({.message = warning.message, .readings = warning.readings, .write = warning.write});
+}
+
+std::string sentence_without_position(const contract::Problem& problem) {
+  Error error = error_of(problem);
+  if (!error.is<errors::SyntaxError>()) return problem.reason;
+  return translated_error(
+      restore_error(error.code, errors::Other::kReason, {{"text", error.values["problem"]}}, problem.reason));
 }
 
 class Notices {
@@ -86,7 +95,7 @@ Result<> check_content(Session& session, const ConfigKey& key, Format format, st
       notices.add(key.to_string(), warning, translated("parsers reject this or read it differently"));
     } else if (problem.severity == "warning" && !problem.code.empty()) {
       warning.text = problem.text.value_or("");
-      notices.add(key.to_string(), warning, problem.reason);
+      notices.add(key.to_string(), warning, sentence_without_position(problem));
     }
   }
   notices.finish();

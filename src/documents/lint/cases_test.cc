@@ -65,6 +65,17 @@ TEST(LintCases, MatchTheExpectedDecisions) {
   EXPECT_THAT(otherwise, testing::UnorderedElementsAreArray(kOtherwise));
 }
 
+TEST(LintCases, WarnInChineseToo) {
+  for (const Case& each : all_cases()) {
+    for (const Problem& problem : check(each.format, each.content)) {
+      if (problem.code == kSyntax) continue;
+      const std::string chinese = sentence_of(description(problem), ErrorLanguage::chinese);
+      EXPECT_THAT(chinese, testing::HasSubstr("请")) << each.name;
+      EXPECT_THAT(chinese, testing::Not(testing::ContainsRegex(" [a-z]+ [a-z]+|refused"))) << each.name;
+    }
+  }
+}
+
 // Most parsers keep these keys, so the warnings are only for parsers that are named.
 TEST(LintCases, WarnNamedParsersThatMergeOrDropKeys) {
   const std::set<std::string_view> codes{"yaml-case", "toml-case", "properties-parent-key"};

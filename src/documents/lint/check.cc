@@ -18,10 +18,10 @@ namespace {
 constexpr std::string_view kFirstMark = "\xEF\xBB\xBF";
 
 const Rule kByteOrderMarkRule{"byte-order-mark",
-                              "byte order mark at the beginning",
-                              "save the file as UTF-8 without it",
-                              {{"java-properties", "part of the first key"},
-                               {"spring-boot", "part of the first key"},
+                              errors::LintByteOrderMark{},
+                              errors::FixSaveWithoutMark{},
+                              {{"java-properties", errors::AsPartOfFirstKey{}},
+                               {"spring-boot", errors::AsPartOfFirstKey{}},
                                {"go-json"},
                                {"javascript-json"},
                                {"serde_json"},

@@ -38,6 +38,17 @@ TEST(LintCheck, ReportsWhatEachParserReads) {
               ElementsAre("Spring Boot, PyYAML, go-yaml: 420", "js-yaml 4, js-yaml 5: 644", "serde_yaml: \"0644\""));
 }
 
+TEST(LintCheck, SaysWhoReadsWhatAndWhatToDo) {
+  const auto said = [](std::string_view content, const Readers& readers) {
+    return sentence(check(Format::yaml, content, readers).at(0));
+  };
+  EXPECT_EQ(said("a: NO\n", named({"spring-boot"})), "Spring Boot reads NO as false. Quote it if you mean the string");
+  EXPECT_EQ(said("a: NO\n", named({"spring-boot", "pyyaml", "go-yaml"})),
+            "value NO is ambiguous: Spring Boot and PyYAML read it as false; go-yaml reads it as \"NO\". "
+            "Quote it if you mean the string");
+  EXPECT_EQ(said("a:\t1\n", named({"pyyaml"})), "tab after a colon: PyYAML rejects it. Use a space");
+}
+
 TEST(LintCheck, ReportsProfileKeysThatSpringBootRefuses) {
   const Readers boot = named({"spring-boot"});
   EXPECT_THAT(codes(Format::yaml, "a: 1\n---\nspring:\n  profiles: dev\n", boot),
@@ -202,7 +213,7 @@ TEST(LintCheck, ReportsMergeKeysAnchorsAndKeysForEachParser) {
     return all;
   };
   EXPECT_EQ(reads("a: &ä 1\n"), "PyYAML, go-yaml, serde_yaml: refused; ");
-  EXPECT_EQ(reads("a: &a:b 1\n"), "Spring Boot, PyYAML, go-yaml, serde_yaml: the value begins with the colon; ");
+  EXPECT_EQ(reads("a: &a:b 1\n"), "Spring Boot, PyYAML, go-yaml, serde_yaml: the start of the value; ");
   EXPECT_EQ(reads("a: -.5\n"), "Spring Boot, go-yaml, js-yaml 5, serde_yaml: -0.5; PyYAML, js-yaml 4: \"-.5\"; ");
   EXPECT_THAT(reads("yes: 1\ntrue: 2\n"), testing::HasSubstr("Spring Boot: refused; PyYAML: the last one counts; "));
   EXPECT_EQ(reads("a:\t\n  b: 1\n"), "Spring Boot, PyYAML: refused; ");

@@ -13,21 +13,18 @@ namespace cc::lint {
 namespace {
 
 const Rule kJsonInteger{"json-large-number",
-                        "number with more digits than JavaScript and Go keep",
-                        "quote it",
-                        {{"go-json", "another number, as any"}, {"javascript-json", "another number"}}};
+                        errors::LintJsonInteger{},
+                        errors::FixQuote{},
+                        {{"go-json", errors::AsRoundedInAny{}}, {"javascript-json", errors::AsRounded{}}}};
 const Rule kJsonHuge{"json-huge-number",
-                     "number beyond 1.8e308",
-                     "quote it",
+                     errors::LintJsonHuge{},
+                     errors::FixQuote{},
                      {{"go-json"},
                       {"serde_json"},
-                      {"jackson", "infinity"},
-                      {"python-json", "infinity"},
-                      {"javascript-json", "infinity"}}};
-const Rule kJsonCase{"json-case",
-                     "key that differs from another one only in case",
-                     "keep one of the two",
-                     {{"go-json", "one field of a struct: of two values the last one counts"}}};
+                      {"jackson", errors::AsInfinity{}},
+                      {"python-json", errors::AsInfinity{}},
+                      {"javascript-json", errors::AsInfinity{}}}};
+const Rule kJsonCase{"json-case", errors::LintKeyCase{}, errors::FixKeepOne{}, {{"go-json", errors::AsSameField{}}}};
 
 void lint_number(Problems& problems, std::size_t at, std::string_view number) {
   if (number.size() < 16 && !number.contains('e') && !number.contains('E')) return;

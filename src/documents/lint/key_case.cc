@@ -15,15 +15,12 @@ namespace cc::lint {
 namespace {
 
 // go-yaml itself distinguishes them, but viper stores all keys in lower case. Apollo's client agollo uses viper.
-const Rule kYamlCase{"yaml-case",
-                     "key that differs from another one only in case",
-                     "keep one of the two",
-                     {{"go-yaml", "one key when read with viper or agollo"}}};
+const Rule kYamlCase{
+    "yaml-case", errors::LintKeyCase{}, errors::FixKeepOne{}, {{"go-yaml", errors::AsSameKeyInViper{}}}};
 const Rule kTomlCase{"toml-case",
-                     "key that differs from another one only in case",
-                     "keep one of the two",
-                     {{"go-toml", "one field of a struct: of two values the last one counts"},
-                      {"go-toml-burntsushi", "one field of a struct: of two values either one counts, by chance"}}};
+                     errors::LintKeyCase{},
+                     errors::FixKeepOne{},
+                     {{"go-toml", errors::AsSameField{}}, {"go-toml-burntsushi", errors::AsSameFieldAtRandom{}}}};
 
 constexpr std::size_t kMaxCaseProblems = 100;  // each position in TOML takes a pass over the text
 

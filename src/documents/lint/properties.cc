@@ -10,53 +10,43 @@
 namespace cc::lint {
 namespace {
 
-const Rule kNoKey{"properties-no-key", "a value without a key", "write a key", {{"spring-boot", "nothing"}}};
-const Rule kTrailingBlank{"properties-trailing-blank", "blank at the end, which belongs to the value",
-                          "remove it, or write \\u0020"};
-const Rule kUrlKey{"properties-url-key", "the colon ends the key", "write \\: in the key"};
-const Rule kPath{"properties-path", "backslash that begins an escape: \\t is a tab, \\n a line end",
-                 "write \\\\ for a backslash"};
-const Rule kPathEnd{"properties-path-end", "backslash at the end, which joins the next line",
-                    "write \\\\ for a backslash"};
-const Rule kCommentInside{"properties-comment-inside", "# in a continued value is not a comment",
-                          "move the comment above the key"};
+const Rule kNoKey{"properties-no-key", errors::LintNoKey{}, errors::FixAddKey{}, {{"spring-boot", errors::AsAbsent{}}}};
+const Rule kTrailingBlank{"properties-trailing-blank", errors::LintTrailingBlank{}, errors::FixRemoveOrEscapeSpace{}};
+const Rule kUrlKey{"properties-url-key", errors::LintUrlKey{}, errors::FixEscapeColon{}};
+const Rule kPath{"properties-path", errors::LintPath{}, errors::FixEscapeBackslash{}};
+const Rule kPathEnd{"properties-path-end", errors::LintPathEnd{}, errors::FixEscapeBackslash{}};
+const Rule kCommentInside{"properties-comment-inside", errors::LintCommentInside{}, errors::FixMoveComment{}};
 const Rule kDocuments{"properties-documents",
-                      "line that separates documents",
-                      "write one file for each",
-                      {{"java-properties", "a comment"}}};
+                      errors::LintSeparator{},
+                      errors::FixSplitDocuments{},
+                      {{"java-properties", errors::AsComment{}}}};
 const Rule kNoSeparator{"properties-no-separator",
-                        "separates no documents: beside a comment, or with words after it",
-                        "write #--- alone between two properties",
-                        {{"spring-boot", "a comment"}}};
+                        errors::LintNoSeparator{},
+                        errors::FixSeparatorAlone{},
+                        {{"spring-boot", errors::AsComment{}}}};
 const Rule kBrackets{"properties-brackets",
-                     "key that ends with []",
-                     "write [0], [1]",
-                     {{"spring-boot", "a list, which replaces items of the one before"}}};
+                     errors::LintBrackets{},
+                     errors::FixUseIndexes{},
+                     {{"spring-boot", errors::AsReplacingList{}}}};
 const Rule kNotAscii{"properties-not-ascii",
-                     "character beyond ASCII",
-                     "write \\uXXXX",
-                     {{"spring-boot", "other characters: it reads ISO-8859-1"},
-                      {"java-properties", "other characters when it reads a stream"},
-                      {"jackson-properties", "other characters when it reads bytes"}}};
+                     errors::LintNotAscii{},
+                     errors::FixEscapeUnicode{},
+                     {{"spring-boot", errors::AsGarbled{}},
+                      {"java-properties", errors::AsGarbledInStream{}},
+                      {"jackson-properties", errors::AsGarbledInBytes{}}}};
 
-const Rule kRepeated{
-    "properties-duplicate-key", "duplicate key: the last value is used", "keep one of the two", {}, Severity::note};
+const Rule kRepeated{"properties-duplicate-key", errors::LintRepeatedKey{}, errors::FixKeepOne{}, {}, Severity::note};
 
 const Rule kParentKey{"properties-parent-key",
-                      "key with a value, and with other keys below it",
-                      "rename one of them",
-                      {{"typesafe-config", "no value"},
-                       {"jackson-properties", "the value is below an empty key, or the first item of a list"}}};
+                      errors::LintParentKey{},
+                      errors::FixRenameOne{},
+                      {{"typesafe-config", errors::AsNoValue{}}, {"jackson-properties", errors::AsNestedValue{}}}};
 // log and log[0]. Typesafe Config has no lists in properties.
-const Rule kListParent{kParentKey.code,
-                       "key with a value, and with items of a list below it",
-                       kParentKey.write,
-                       {{"jackson-properties", "the value is the first item"}}};
+const Rule kListParent{
+    kParentKey.code, errors::LintListParent{}, kParentKey.write, {{"jackson-properties", errors::AsFirstItem{}}}};
 
-const Rule kListGap{"spring-list-gap",
-                    "an item of the list is missing before this one",
-                    "number items from 0 without a gap",
-                    {{"spring-boot", "refused where a List is expected"}}};
+const Rule kListGap{
+    "spring-list-gap", errors::LintListGap{}, errors::FixCloseGap{}, {{"spring-boot", errors::AsInvalidList{}}}};
 
 constexpr std::uint64_t kHashOfNothing = 0xCBF29CE484222325;
 

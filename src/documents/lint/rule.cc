@@ -1,6 +1,7 @@
 #include "documents/lint/rule.h"
 
 #include <algorithm>
+#include <span>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -19,6 +20,43 @@ bool is_about(const Exception& exception, const Reader& reader) {
   return exception.reader == reader.name && reader.version >= exception.since && reader.version < exception.before;
 }
 
+constexpr std::string_view kReadsRefused = "refused";
+
+// Reading::reads is a literal, or one of these words.
+std::optional<Phrase> phrase_of_word(std::string_view reads) {
+  if (reads == "a date") return errors::AsDate{};
+  if (reads == "another date") return errors::AsOtherDate{};
+  if (reads == "a large number") return errors::AsLargeNumber{};
+  if (reads == "octal") return errors::AsOctal{};
+  if (reads == "empty") return errors::AsEmpty{};
+  if (reads == "the last one counts") return errors::AsSameKey{};
+  return std::nullopt;
+}
+
+ErrorValue parsers_of(const Reading& reading) {
+  const std::span<const std::string> all = reading.readers;
+  if (all.size() == 1) return all.front();
+  return errors::SeveralParsers{.others = all.first(all.size() - 1), .last = all.back()};
+}
+
+Phrase clause_of(const Reading& reading, const std::optional<Phrase>& treated_as) {
+  const ErrorValue parsers = parsers_of(reading);
+  const std::size_t count = reading.readers.size();
+  if (treated_as) return errors::ParsersTreatIt{.parsers = parsers, .count = count, .what = *treated_as};
+  if (reading.reads == kReadsRefused) return errors::ParsersRejectIt{.parsers = parsers, .count = count};
+  return errors::ParsersReadIt{.parsers = parsers, .count = count, .value = shortened(reading.reads)};
+}
+
+// `treated_as`: one for each reading.
+Phrase with_clauses(const Phrase& what, const std::vector<Reading>& readings,
+                    const std::vector<std::optional<Phrase>>& treated_as) {
+  if (readings.empty()) return what;
+  Phrase all = clause_of(readings[0], treated_as[0]);
+  for (std::size_t i = 1; i < readings.size(); ++i)
+    all = errors::SeveralReadings{.others = all, .last = clause_of(readings[i], treated_as[i])};
+  return errors::ProblemWithReadings{.problem = what, .readings = all};
+}
+
 }  // namespace
 
 std::string_view to_string(Severity severity) noexcept {
@@ -34,6 +72,8 @@ std::string_view to_string(Severity severity) noexcept {
 }
 
 std::string sentence(const Problem& problem) {
+  if (problem.phrase) return problem.message;
+  // Version 1.0.0 sends the parts separately.
   std::string text = problem.message;
   for (const Reading& reading : problem.readings)
     text += fmt::format("; {}: {}", fmt::join(reading.readers, ", "), reading.reads);
@@ -74,6 +114,30 @@ std::string shortened(std::string_view text) {
   return text.size() <= kLongest ? std::string(text) : printable(text, kLongest);
 }
 
+Phrase with_readings(const Phrase& what, const std::vector<Reading>& readings) {
+  std::vector<std::optional<Phrase>> treated_as;
+  treated_as.reserve(readings.size());
+  for (const Reading& reading : readings)
+    treated_as.push_back(phrase_of_word(reading.reads));
+  return with_clauses(what, readings, treated_as);
+}
+
+std::optional<Phrase> read_as_literal(std::string_view text, const Reading& reading) {
+  if (reading.reads == kReadsRefused || phrase_of_word(reading.reads)) return std::nullopt;
+  return errors::ParsersReadText{.parsers = parsers_of(reading),
+                                 .count = reading.readers.size(),
+                                 .text = shortened(text),
+                                 .value = shortened(reading.reads)};
+}
+
+Problem explained(Problem problem, const Phrase& what, const Phrase& write) {
+  Phrase whole = errors::ProblemWithFix{.problem = what, .fix = write};
+  problem.message = sentence_of(whole, ErrorLanguage::english);
+  problem.write = sentence_of(write, ErrorLanguage::english);
+  problem.phrase = std::move(whole);
+  return problem;
+}
+
 void Problems::add(Problem problem) {
   if (is_full(problem.severity, problem.code)) return;
   for (Reading& reading : problem.readings)
@@ -100,25 +164,29 @@ bool Problems::concerns(const Rule& rule) const {
 void Problems::add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix) {
   if (is_full(rule.severity, rule.code)) return;
   std::vector<Reading> readings;
+  std::vector<std::optional<Phrase>> treated_as;
   for (const Reader& reader : readers_) {
     for (const Exception& exception : rule.exceptions) {
       if (!is_about(exception, reader)) continue;
-      const auto same = std::ranges::find(readings, exception.reads, &Reading::reads);
+      std::string reads =
+          exception.reads ? sentence_of(*exception.reads, ErrorLanguage::english) : std::string(kReadsRefused);
+      const auto same = std::ranges::find(readings, reads, &Reading::reads);
       if (same == readings.end()) {
-        readings.push_back({{std::string(reader.title)}, std::string(exception.reads)});
+        readings.push_back({{std::string(reader.title)}, std::move(reads)});
+        treated_as.push_back(exception.reads);
       } else {
         same->readers.emplace_back(reader.title);
       }
     }
   }
   if (readings.empty() && !rule.exceptions.empty()) return;
-  keep({.severity = rule.severity,
-        .code = rule.code,
-        .offset = offset,
-        .message = std::string(rule.message),
-        .readings = std::move(readings),
-        .write = std::string(rule.write),
-        .fix = std::move(fix)});
+  const Phrase what = with_clauses(rule.message, readings, treated_as);
+  keep(explained({.severity = rule.severity,
+                  .code = rule.code,
+                  .offset = offset,
+                  .readings = std::move(readings),
+                  .fix = std::move(fix)},
+                 what, rule.write));
 }
 
 }  // namespace cc::lint

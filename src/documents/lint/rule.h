@@ -2,34 +2,47 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "documents/lint/errors.h"
 #include "documents/lint/problem.h"
 #include "documents/lint/reader.h"
 #include "documents/lint/tool_files.h"
 
 namespace cc::lint {
 
+inline constexpr std::nullopt_t kRejected = std::nullopt;
+
 struct Exception {
   std::string_view reader;
-  std::string_view reads = "refused";
+  std::optional<Phrase> reads = kRejected;  // what the parser treats it as
   Version since{}, before{9999, 0};
 };
 
 struct Rule {
   std::string_view code;
-  std::string_view message;             // the problem, in a few words
-  std::string_view write;               // what to do
+  Phrase message;                       // the problem, in a few words
+  Phrase write;                         // what to do
   std::vector<Exception> exceptions{};  // empty: all parsers refuse it or read it differently than intended
   Severity severity = Severity::warning;
 };
 
 // Shortens text of the document for a message: at most 80 bytes, with "…" at the end.
 std::string shortened(std::string_view text);
+
+// "<what>: PyYAML reads it as 420; serde_yaml rejects it"
+Phrase with_readings(const Phrase& what, const std::vector<Reading>& readings);
+
+// "Spring Boot reads NO as false". nullopt if the parsers reject the text, or read something that has no literal.
+std::optional<Phrase> read_as_literal(std::string_view text, const Reading& reading);
+
+// Fills in message, phrase and write: "<what>. <write>".
+Problem explained(Problem problem, const Phrase& what, const Phrase& write);
 
 // Collects the problems found so far; a rule is reported once for each position.
 class Problems {

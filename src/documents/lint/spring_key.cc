@@ -6,10 +6,8 @@
 namespace cc::lint {
 namespace {
 
-const Rule kSpringKey{"spring-key",
-                      "key with characters that are lost when it is bound to a Map",
-                      "write [key], with the brackets; in YAML \"[key]\"",
-                      {{"spring-boot", "letters, digits, - and _ only"}}};
+const Rule kSpringKey{
+    "spring-key", errors::LintSpringKey{}, errors::FixBracketKey{}, {{"spring-boot", errors::AsStrippedKey{}}}};
 
 }  // namespace
 

@@ -14,17 +14,13 @@ namespace cc::lint {
 namespace {
 
 const Rule kOldProfileKey{"spring-old-profile-key",
-                          "spring.profiles is the old name of spring.config.activate.on-profile",
-                          "use the new name, which Spring Boot knows since 2.4",
-                          {{"spring-boot", "refused", {3, 0}}}};
-const Rule kProfileExpression{"spring-profile-expression",
-                              "invalid profile expression",
-                              "write it like !dev & (eu | us), with parentheses if it has both & and |",
-                              {{"spring-boot"}}};
-const Rule kProfileInclude{"spring-profile-include",
-                           "spring.profiles.include in a document for some profiles",
-                           "use spring.profiles.group.PROFILE in a document for all profiles",
-                           {{"spring-boot"}}};
+                          errors::LintOldProfileKey{},
+                          errors::FixNewProfileKey{},
+                          {{"spring-boot", kRejected, {3, 0}}}};
+const Rule kProfileExpression{
+    "spring-profile-expression", errors::LintProfileExpression{}, errors::FixProfileExpression{}, {{"spring-boot"}}};
+const Rule kProfileInclude{
+    "spring-profile-include", errors::LintProfileInclude{}, errors::FixProfileGroup{}, {{"spring-boot"}}};
 
 constexpr std::size_t kMaxProfileProblems = 100;  // each position can take a pass over the text
 

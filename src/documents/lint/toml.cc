@@ -9,20 +9,21 @@ namespace cc::lint {
 namespace {
 
 const Rule kToml11{"toml-1.1",
-                   "TOML 1.1, which not all readers know",
-                   "write it as in TOML 1.0",
+                   errors::LintNewToml{},
+                   errors::FixOldToml{},
                    {{"tomllib"},
                     {"tomlplusplus"},
-                    {"tomli", "refused", {}, {2, 4}},
-                    {"go-toml-burntsushi", "refused", {}, {1, 6}},
-                    {"go-toml", "refused", {}, {2, 4}},
-                    {"rust-toml", "refused", {}, {0, 9}},
-                    {"smol-toml", "refused", {}, {1, 6}}}};
-const Rule kTomlInteger{"toml-large-number", "number beyond 2^53", "quote it", {{"smol-toml"}}};
-const Rule kTomlLineEnd{"toml-line-end",
-                        "CRLF in a text of several lines",
-                        "end lines with LF",
-                        {{"tomllib", "LF"}, {"tomli", "LF"}, {"tomlplusplus", "LF"}}};
+                    {"tomli", kRejected, {}, {2, 4}},
+                    {"go-toml-burntsushi", kRejected, {}, {1, 6}},
+                    {"go-toml", kRejected, {}, {2, 4}},
+                    {"rust-toml", kRejected, {}, {0, 9}},
+                    {"smol-toml", kRejected, {}, {1, 6}}}};
+const Rule kTomlInteger{"toml-large-number", errors::LintTomlInteger{}, errors::FixQuote{}, {{"smol-toml"}}};
+const Rule kTomlLineEnd{
+    "toml-line-end",
+    errors::LintTomlLineEnd{},
+    errors::FixLineFeeds{},
+    {{"tomllib", errors::AsLineFeed{}}, {"tomli", errors::AsLineFeed{}}, {"tomlplusplus", errors::AsLineFeed{}}}};
 
 // 07:32 and 2026-12-18T07:32, with or without an offset.
 bool is_time_without_seconds(std::string_view value) {

@@ -6,7 +6,7 @@
 namespace cc::lint {
 namespace {
 
-const Rule kEntryTwice{"xml-duplicate-key", "duplicate entry: the last one is used", "keep one of the two"};
+const Rule kEntryTwice{"xml-duplicate-key", errors::LintEntryTwice{}, errors::FixKeepOne{}};
 
 }  // namespace
 

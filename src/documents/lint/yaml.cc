@@ -391,14 +391,13 @@ class Linter : public YamlVisitor {
     });
     if (read.empty()) return;
     static const Reader script = *parse_reader("js-yaml");
-    problems_.add({.severity = is_one_key(boot, first, text) && is_one_key(script, first, text) ? Severity::error
-                                                                                                : Severity::warning,
-                   .code = "yaml-same-key",
-                   .offset = at,
-                   .message = fmt::format("key {} is the same value as another key of the mapping, {}", shortened(text),
-                                          shortened(first)),
-                   .readings = std::move(read),
-                   .write = "quote it if it is a text"});
+    const Severity severity =
+        is_one_key(boot, first, text) && is_one_key(script, first, text) ? Severity::error : Severity::warning;
+    constexpr std::string_view kCode = "yaml-same-key";
+    if (problems_.is_full(severity, kCode)) return;
+    const Phrase what = with_readings(errors::LintSameKey{.text = shortened(text), .first = shortened(first)}, read);
+    problems_.add(explained({.severity = severity, .code = kCode, .offset = at, .readings = std::move(read)}, what,
+                            errors::FixQuoteString{}));
   }
 
   Problems& problems_;

@@ -8,16 +8,10 @@
 namespace cc::lint {
 namespace {
 
-const Rule kNotIndented{"yaml-not-indented",
-                        "value, anchor or tag that is not indented more than its key",
-                        "indent it, or write a colon after a key",
-                        {},
-                        Severity::error};
-const Rule kNestedOnLine{"yaml-nested-on-line",
-                         "mapping or list where only a single value may begin",
-                         "quote the text, or begin it on the next line",
-                         {},
-                         Severity::error};
+const Rule kNotIndented{
+    "yaml-not-indented", errors::LintNotIndented{}, errors::FixIndentOrColon{}, {}, Severity::error};
+const Rule kNestedOnLine{
+    "yaml-nested-on-line", errors::LintNestedOnLine{}, errors::FixQuoteOrNextLine{}, {}, Severity::error};
 
 bool is_first_on_line(std::string_view content, std::size_t at) {
   const std::size_t before = content.substr(0, at).find_last_not_of(' ');

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
 #include "documents/lint/yaml_tagged_scalar.h"
 #include "documents/lint/yaml_text_scan.h"
@@ -12,35 +10,36 @@
 namespace cc::lint {
 namespace {
 
-const Rule kEmptyTag{"yaml-empty-tag",
-                     "! begins a tag: the value is empty",
-                     "quote the text",
-                     {{"spring-boot"}, {"pyyaml"}, {"js-yaml"}, {"go-yaml", "empty"}, {"serde_yaml", "empty"}}};
-const Rule kTag{"yaml-tag",
-                "tag that most readers do not know",
-                "quote the text, or remove the tag",
-                {{"spring-boot"}, {"pyyaml"}, {"js-yaml"}}};
-const Rule kRareTag{"yaml-rare-tag",
-                    "tag that readers read differently",
-                    "remove the tag",
-                    {{"js-yaml", "refused", {5, 0}}, {"serde_yaml", "without the tag"}, {"go-yaml", "a text"}}};
-const Rule kTagName{"yaml-tag-name",
-                    "tag with a bracket or a special character in its name",
-                    "write a blank after the tag",
-                    {},
-                    Severity::error};
-const Rule kTagHandle{
-    "yaml-tag-handle", "tag with a handle, such as !a!b, without %TAG", "remove it", {}, Severity::error};
-const Rule kTagKind{
-    "yaml-tag-kind",
-    "tag of another kind of value",
-    "remove the tag",
-    {{"spring-boot"}, {"pyyaml"}, {"js-yaml"}, {"go-yaml", "without the tag"}, {"serde_yaml", "without the tag"}}};
-const Rule kTaggedNumber{
-    "yaml-tagged-number",
-    "number with a leading zero",
-    "write the decimal number",
-    {{"spring-boot", "octal"}, {"pyyaml", "octal"}, {"go-yaml", "octal"}, {"js-yaml", "decimal"}, {"serde_yaml"}}};
+const Rule kEmptyTag{
+    "yaml-empty-tag",
+    errors::LintEmptyTag{},
+    errors::FixQuote{},
+    {{"spring-boot"}, {"pyyaml"}, {"js-yaml"}, {"go-yaml", errors::AsEmpty{}}, {"serde_yaml", errors::AsEmpty{}}}};
+const Rule kTag{
+    "yaml-tag", errors::LintTag{}, errors::FixQuoteOrRemoveTag{}, {{"spring-boot"}, {"pyyaml"}, {"js-yaml"}}};
+const Rule kRareTag{
+    "yaml-rare-tag",
+    errors::LintRareTag{},
+    errors::FixRemoveTag{},
+    {{"js-yaml", kRejected, {5, 0}}, {"serde_yaml", errors::AsUntagged{}}, {"go-yaml", errors::AsString{}}}};
+const Rule kTagName{"yaml-tag-name", errors::LintTagName{}, errors::FixSpaceAfterTag{}, {}, Severity::error};
+const Rule kTagHandle{"yaml-tag-handle", errors::LintTagHandle{}, errors::FixRemove{}, {}, Severity::error};
+const Rule kTagKind{"yaml-tag-kind",
+                    errors::LintTagKind{},
+                    errors::FixRemoveTag{},
+                    {{"spring-boot"},
+                     {"pyyaml"},
+                     {"js-yaml"},
+                     {"go-yaml", errors::AsUntagged{}},
+                     {"serde_yaml", errors::AsUntagged{}}}};
+const Rule kTaggedNumber{"yaml-tagged-number",
+                         errors::LintTaggedNumber{},
+                         errors::FixDecimal{},
+                         {{"spring-boot", errors::AsOctal{}},
+                          {"pyyaml", errors::AsOctal{}},
+                          {"go-yaml", errors::AsOctal{}},
+                          {"js-yaml", errors::AsDecimal{}},
+                          {"serde_yaml"}}};
 
 }  // namespace
 
@@ -92,14 +91,14 @@ void YamlTagLint::value(const YamlNode& node, std::string_view name) {
   };
   if (refuse(problems_.readers()) == 0) return;
   static const Readers usual = readers_of(Format::yaml, common_readers());
-  const bool is_error = refuse(usual) + 1 >= std::ssize(usual);
-  problems_.add(
-      {.severity = is_error ? Severity::error : Severity::warning,
-       .code = "yaml-tag-value",
-       .offset = node.offset,
-       .message = fmt::format("value {} with the tag !!{}", shortened(node.text), name),
-       .readings = problems_.readings([&](const Reader& reader) { return read_tagged(reader, name, node.text); }),
-       .write = "remove the tag, or write such a value"});
+  const Severity severity = refuse(usual) + 1 >= std::ssize(usual) ? Severity::error : Severity::warning;
+  constexpr std::string_view kCode = "yaml-tag-value";
+  if (problems_.is_full(severity, kCode)) return;
+  std::vector<Reading> read =
+      problems_.readings([&](const Reader& reader) { return read_tagged(reader, name, node.text); });
+  const Phrase what = with_readings(errors::LintTagValue{.text = shortened(node.text), .tag = name}, read);
+  problems_.add(explained({.severity = severity, .code = kCode, .offset = node.offset, .readings = std::move(read)},
+                          what, errors::FixValueOrTag{}));
 }
 
 void YamlTagLint::node(const YamlNode& node) {

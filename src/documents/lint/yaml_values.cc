@@ -37,6 +37,12 @@ std::optional<std::string> octal_number(std::string_view text) {
   return fmt::format("{}", value);
 }
 
+Phrase ambiguity_of(const YamlNode& node, const std::vector<Reading>& readings) {
+  const std::string text = shortened(node.text);
+  if (node.is_key) return with_readings(errors::LintAmbiguousKey{.text = text}, readings);
+  return with_readings(errors::LintAmbiguousValue{.text = text}, readings);
+}
+
 }  // namespace
 
 YamlValueLint::YamlValueLint(Problems& problems)
@@ -81,16 +87,14 @@ void YamlValueLint::check(const YamlNode& node, std::size_t at, std::size_t key_
   if (code == "yaml-date" && !is_named_ && is_date_meant(read, key_offset)) return;
   const bool is_text = code == "yaml-base-60" || code == "yaml-date" || code == "yaml-equals-sign";
   const std::optional<std::string> octal = octal_number(node.text);
-  problems_.add(
-      {.severity = Severity::warning,
-       .code = code,
-       .offset = at,
-       .message = fmt::format("{} {} is read differently", node.is_key ? "key" : "value", shortened(node.text)),
-       .readings = std::move(read),
-       .write = octal ? fmt::format("write {}", *octal) : fmt::format("\"{}\" if it is a text", shortened(node.text)),
-       .fix = octal     ? std::optional(Replacement{at, node.text.size(), *octal})
-              : is_text ? quotes(node.text, at)
-                        : std::nullopt});
+  const Phrase what = ambiguity_of(node, read);
+  Problem problem{.code = code, .offset = at, .readings = std::move(read)};
+  if (octal) {
+    problem.fix = Replacement{at, node.text.size(), *octal};
+    return problems_.add(explained(std::move(problem), what, errors::FixWrite{.text = *octal}));
+  }
+  if (is_text) problem.fix = quotes(node.text, at);
+  problems_.add(explained(std::move(problem), what, errors::FixQuoteString{}));
 }
 
 // date: 2026-12-18 and created_at: are correct as a date and as a string.
@@ -111,12 +115,10 @@ void YamlValueLint::changed(const YamlNode& node, std::size_t at, std::vector<Re
                        (node.is_key || text.size() == 1 || (text[0] < 'a' && text[1] < 'a'));  // y, NO, but not no
   const bool is_id = code == "yaml-exponent" && !text.contains('.');                           // 1e3
   if (!is_octal && !is_telephone && !is_word && !is_id && code != "yaml-base-60") return;
-  problems_.add({.severity = Severity::warning,
-                 .code = code,
-                 .offset = at,
-                 .message = fmt::format("{} {} is no text", node.is_key ? "key" : "value", shortened(text)),
-                 .readings = std::move(readings),
-                 .write = fmt::format("\"{}\" if it is a text", shortened(text))});
+  const std::optional<Phrase> literal = read_as_literal(text, readings[0]);
+  const Phrase what = literal ? *literal : ambiguity_of(node, readings);
+  problems_.add(
+      explained({.code = code, .offset = at, .readings = std::move(readings)}, what, errors::FixQuoteString{}));
 }
 
 }  // namespace cc::lint

@@ -11,43 +11,45 @@ constexpr std::string_view kMark = "\xEF\xBB\xBF";
 
 constexpr std::string_view kNextLine = "\xC2\x85", kSeparator = "\xE2\x80\xA8", kParagraph = "\xE2\x80\xA9";
 
-const Rule kTabAfterColon{"yaml-tab-value", "tab after a colon", "write a blank", {{"spring-boot"}, {"pyyaml"}}};
-const Rule kTabAfterDash{
-    "yaml-tab-value", "tab after a dash", "write a blank", {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
+const Rule kTabAfterColon{
+    "yaml-tab-value", errors::LintTabAfterColon{}, errors::FixUseSpace{}, {{"spring-boot"}, {"pyyaml"}}};
+const Rule kTabAfterDash{"yaml-tab-value",
+                         errors::LintTabAfterDash{},
+                         errors::FixUseSpace{},
+                         {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 const Rule kTabBetweenBrackets{"yaml-tab-value",
-                               "tab between brackets",
-                               "write a blank",
-                               {{"spring-boot"}, {"pyyaml"}, {"js-yaml", "refused", {5, 0}}}};
-const Rule kTabInText{"yaml-tab-text", "tab in a text without quotation marks", "quote the text", {{"pyyaml"}}};
+                               errors::LintTabInBrackets{},
+                               errors::FixUseSpace{},
+                               {{"spring-boot"}, {"pyyaml"}, {"js-yaml", kRejected, {5, 0}}}};
+const Rule kTabInText{"yaml-tab-text", errors::LintTabInText{}, errors::FixQuote{}, {{"pyyaml"}}};
 const Rule kTabBeforeComment{"yaml-tab-comment",
-                             "line that begins with a tab, before a comment",
-                             "indent by blanks",
+                             errors::LintTabBeforeComment{},
+                             errors::FixIndentWithSpaces{},
                              {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
-const Rule kTabAfterValue{"yaml-tab-end", "tab after a value", "write a blank", {{"pyyaml"}}};
+const Rule kTabAfterValue{"yaml-tab-end", errors::LintTabAfterValue{}, errors::FixUseSpace{}, {{"pyyaml"}}};
 const Rule kTabIndentation{"yaml-tab-indentation",
-                           "indented by a tab",
-                           "indent by blanks",
-                           {{"spring-boot", "refused", {}, {4, 1}}, {"pyyaml"}}};
+                           errors::LintTabIndentation{},
+                           errors::FixIndentWithSpaces{},
+                           {{"spring-boot", kRejected, {}, {4, 1}}, {"pyyaml"}}};
 const Rule kTabOnLine{"yaml-tab-line",
-                      "line that contains only a tab",
-                      "make the line empty",
+                      errors::LintTabOnLine{},
+                      errors::FixClearLine{},
                       {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}},
                       Severity::error};
-const Rule kMarkInside{"yaml-byte-order-mark", "byte order mark (U+FEFF) inside the document, which is part of the key",
-                       "remove it"};
+const Rule kMarkInside{"yaml-byte-order-mark", errors::LintMarkInside{}, errors::FixRemove{}};
 
-constexpr std::string_view kLineEndMessage = "character U+0085, U+2028 or U+2029, which ends the line for some readers";
-constexpr std::string_view kLineEndWrite = "write \\x85, \\u2028 or \\u2029 in double quotation marks";
 const Rule kLineEnd{"yaml-next-line",
-                    kLineEndMessage,
-                    kLineEndWrite,
-                    {{"spring-boot", "a line break"},
-                     {"pyyaml", "a line break"},
-                     {"go-yaml", "a line break"},
-                     {"serde_yaml", "a line break"}}};
+                    errors::LintLineEnd{},
+                    errors::FixEscapeLineEnd{},
+                    {{"spring-boot", errors::AsLineBreak{}},
+                     {"pyyaml", errors::AsLineBreak{}},
+                     {"go-yaml", errors::AsLineBreak{}},
+                     {"serde_yaml", errors::AsLineBreak{}}}};
 // The rest of the line is not a key, and not indented.
-const Rule kRefusedLineEnd{
-    "yaml-next-line", kLineEndMessage, kLineEndWrite, {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
+const Rule kRefusedLineEnd{"yaml-next-line",
+                           errors::LintLineEnd{},
+                           errors::FixEscapeLineEnd{},
+                           {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 
 bool is_line_end(std::string_view content, std::size_t at) {
   return at >= content.size() || content[at] == '\n' || content[at] == '\r';

@@ -3,12 +3,11 @@
 #include <algorithm>
 #include <cstddef>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include "base/text/text.h"
 #include "documents/keys/document_tree.h"
 #include "documents/lint/check.h"
+#include "documents/lint/rule.h"
+#include "documents/schema/errors.h"
 
 namespace cc::schema {
 namespace {
@@ -40,11 +39,8 @@ void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
       ignored.push_back(key->text);
     }
     if (!ignored.empty()) {
-      problems.push_back({.code = kIgnoredKeywords,
-                          .offset = first,
-                          .message = fmt::format("up to draft 7, JSON Schema ignores keywords beside $ref: {}",
-                                                 fmt::join(ignored, ", ")),
-                          .write = "put the $ref into allOf"});
+      problems.push_back(lint::explained({.code = kIgnoredKeywords, .offset = first},
+                                         errors::KeywordsIgnoredNextToRef{.keywords = ignored}, errors::FixWrapRef{}));
     }
   }
   for (const auto& [key, value] : node.items)

@@ -562,6 +562,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
                   : file.exists()   ? file.published->format
                                     : format_by_name(context, file.key, file.content);
     file.policy = content_policy(context, file.key, file.is_secret());
+    if (product_of_source(import.source) == "spring") file.policy.seen = {*lint::parse_reader("spring-boot")};
     if (listed != nullptr) {
       file.declared_type = listed->declared_type;
       file.encrypted_data_key = listed->encrypted_data_key;

@@ -2,6 +2,7 @@ import { useRef, useState } from "react";
 import { Alert, Box, Button, Group, List, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
+import { messageOf } from "../../../api/errors";
 import { parseKey, type ConfigKey } from "../../../api/keys";
 import { proposeSchema, putSchema, type SavedSchema, type SchemaInfo } from "../../../api/schemas";
 import { Failure } from "../../../components/Failure";
@@ -52,7 +53,7 @@ export function SchemaForm({ configKey, schema, text, close }: Props) {
   const current = () => editor.current?.text() ?? text;
   // Keywords that have no effect, one on each line.
   const warningsOf = ({ warnings = [] }: SavedSchema) =>
-    warnings.map(({ line, message, write }) => t("line", { line, message: `${message}; ${write}` })).join("\n");
+    warnings.map((warning) => t("line", { line: warning.line, message: messageOf(warning) })).join("\n");
 
   const propose = useMutation({
     mutationFn: () => proposeSchema(pattern),
