@@ -112,6 +112,20 @@ def unused_reasons(files):
                 yield path.relative_to(ROOT), reason
 
 
+def reasons_for_two_audiences():
+    """Sentences that address users of both the API and the command line, and the server's that mention a bare option."""
+    of_api = re.compile(r"API[:：]|\b(GET|PUT|POST|DELETE) /v1|\w=true")
+    option = re.compile(r"--[a-z]")
+    command = re.compile(r"config-center [a-z]")
+    for path in sorted((ROOT / "src").rglob("errors.toml")):
+        name = path.relative_to(ROOT).as_posix()
+        is_sent = re.match(r"src/(model|contract|server/(service|api)|store/state(?!/sqlite))/", name)
+        for reason, text in re.findall(r"^(\w+\.(?:en|zh)) = (.*)$", path.read_text(), re.M):
+            is_mixed = of_api.search(text) and (option.search(text) or command.search(text))
+            if is_mixed or (is_sent and option.search(text) and not command.search(text)):
+                yield name, reason
+
+
 def main():
     allowed, owners = read_layers()
     complaints = []
@@ -151,6 +165,10 @@ def main():
                 if header.startswith(prefix) and folder not in folders:
                     complaints.append(f"{name}:{number}: only {', '.join(sorted(folders))} may include <{header}>")
     complaints += [f"{path}: no code uses {reason}: delete it" for path, reason in unused_reasons(files)]
+    complaints += [
+        f"{path}: {reason} must suit every client: options belong in src/cli/option_advice.cc"
+        for path, reason in reasons_for_two_audiences()
+    ]
     for complaint in complaints:
         print(complaint)
     print(f"{len(files)} files, {len(complaints)} complaints")

@@ -13,7 +13,7 @@
 #include "base/crypto/crypto.h"
 #include "base/error_json.h"
 #include "base/text/text.h"
-#include "cli/errors.h"
+#include "cli/option_advice.h"
 #include "cli/option_checks.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
@@ -85,19 +85,6 @@ Result<http::ClientResponse> with_advice(Result<http::ClientResponse> answer) {
                    "CONFIG_CENTER_SERVER")));
   }
   return answer;
-}
-
-// The server's advice to repeat a change names a header, for which the command line has an option.
-Error with_option_for_header(Error error) {
-  json::value* const all = error.values.if_contains("advice");
-  if (all == nullptr || !all->is_array()) return error;
-  for (json::value& advice : all->get_array()) {
-    if (!advice.is_object() || advice.get_object()["reason"] != json::string(errors::ChangeMayHaveBeenMade::kReason))
-      continue;
-    advice.get_object()["reason"] = errors::RepeatCommandWithKey::kReason;
-    error.message = sentence_of(error, ErrorLanguage::english);
-  }
-  return error;
 }
 
 const char* variable(const char* name) {
@@ -313,7 +300,7 @@ Result<http::ClientResponse> Session::stream(http::ClientRequest request,
 }
 
 Error Session::error_of_answer(const http::ClientResponse& answer) {
-  Error error = with_option_for_header(http::error_of(answer));
+  Error error = with_option_advice(http::error_of(answer));
   const bool is_of_workload = error.is<errors::WorkloadTokenRefused>() || error.is<errors::WorkloadWithoutKey>();
   if (error.code == Code::unauthenticated && !is_of_workload) {
     const std::string url = server().value_or(std::string(kDefaultServer));

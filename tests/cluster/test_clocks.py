@@ -46,7 +46,7 @@ def test_freeze_time_holds_through_every_node(make_group, size):
         group[number].set_clock(-2 * HOUR)
         wait_reported(group, number, number)
         refused = group.client(number).put(config(KEY), b"v: 2\n")
-        assert refused.status >= 400 and "takes no changes until" in refused.error[1], f"node {number}: {refused}"
+        assert refused.status >= 400 and "is frozen until" in refused.error[1], f"node {number}: {refused}"
         group[number].set_clock(0)
         # With another wrong clock, this one would be in the majority.
         wait_until(

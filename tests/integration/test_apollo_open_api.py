@@ -188,7 +188,7 @@ def test_approvals_freeze_times_and_schemas_apply(node, admin, namespace, app):
     assert "must be an integer" in one.release(expect=400)["message"]
     one.set("a", "3")
     freeze = {"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z"}
-    for rules, reason in (({"approvals": 1}, "change request"), ({"approvals": 0, "freezes": [freeze]}, "no changes")):
+    for rules, reason in (({"approvals": 1}, "change request"), ({"approvals": 0, "freezes": [freeze]}, "is frozen")):
         admin.put(path, rules, expect=200)
         assert reason in one.release(expect=403)["message"]
         assert reason in one.roll_back(second, expect=403)["message"]

@@ -68,7 +68,7 @@ def test_authors_cannot_approve(node, admin, make_user, guarded):
     did. Access keys cannot approve either."""
     li, zhang, wang = make_user("publisher"), make_user("publisher"), make_user("publisher")
     request = open_request(li, guarded)
-    assert "somebody else" in review(li, request, expect=403).error[1]
+    assert "someone else" in review(li, request, expect=403).error[1]
     review(admin, request)
     request = zhang.put(
         f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 3\n"}]}, expect=200
@@ -365,7 +365,7 @@ def test_remains_open_with_a_reason_if_it_cannot_be_published_at_its_time(admin,
     [
         (
             {"freezes": [{"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z", "reason": "party"}]},
-            "takes no changes until",
+            "is frozen until",
         ),
         ({"approvals": 2}, "has 1 of 2 approvals"),
     ],

@@ -12,7 +12,7 @@ ENVIRONMENT = "/v1/environments/prod"
 FREEZE = [{"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z", "reason": "party"}]
 RULES = {
     "approvals": ({"approvals": 1}, "open a change request"),
-    "freeze": ({"freezes": FREEZE}, "takes no changes until"),
+    "freeze": ({"freezes": FREEZE}, "is frozen until"),
 }
 NEW = "size: 3\n"
 

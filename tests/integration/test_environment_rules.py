@@ -74,7 +74,7 @@ def test_rules_apply_to_each_way_to_change_a_config(admin, guarded, way):
     """Also for administrators. Without rules, each way works."""
     refused = WAYS_IN[way](admin, guarded)
     assert refused.status == 403, refused
-    assert "--change-request TITLE" in refused.text and "1 approval" in refused.text
+    assert "open a change request" in refused.text and "1 approval" in refused.text
     assert admin.read(guarded).body == b"a: 1\n"
 
     admin.put(
@@ -141,7 +141,7 @@ def test_rules_apply_to_gray_releases(admin, guarded):
     header = {"X-Config-Emergency": "shop is down"}
     gray, canary = f"/v1/gray/{guarded}", {"gray": "canary"}
     refused = admin.put(gray, {"content": "a: 2\n"}, query=canary, expect=403)
-    assert "--change-request TITLE" in refused.text
+    assert "open a change request" in refused.text
     admin.put(gray, {"content": "a: 2\n", "percent": 10}, query=canary, headers=header, expect=201)
     admin.put(gray, {"percent": 50}, query=canary, expect=403)
     admin.post(gray, query=canary, expect=403)

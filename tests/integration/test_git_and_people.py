@@ -100,9 +100,9 @@ def test_a_part_of_a_change_that_was_rolled_back_needs_force_and_the_error_says_
     job.apply("pool: 20\nbuild: 1\n")
     job.apply("pool: 0\nbuild: 2\n")
     cli("rollback", job.key)
-    assert "only a part" not in job.apply("pool: 0\nbuild: 2\n", expect=1)
+    assert "only part" not in job.apply("pool: 0\nbuild: 2\n", expect=1)
     for part in ("pool: 0\nbuild: 3\n", "pool: 10\nbuild: 2\n"):
-        assert "if it is corrected, add --force once" in job.apply(part, expect=1)
+        assert "if it is fixed, force this run once" in job.apply(part, expect=1)
     job.apply("pool: 10\nbuild: 2\n", "--force")
     job.apply("pool: 10\nbuild: 2\nb: 1\n")
 

@@ -182,9 +182,9 @@ TEST_F(GrayStepperTest, WaitsDuringAFreezeWithoutFillingTheLog) {
   start({.promote = true});
   freeze();
   run();
-  EXPECT_THAT(canary()->problem, HasSubstr("takes no changes until"));
+  EXPECT_THAT(canary()->problem, HasSubstr("is frozen until"));
   EXPECT_THAT(queries_.audit({.action = "gray.wait"}, {}).value().items.at(0).after,
-              HasSubstr("takes no changes until"));
+              HasSubstr("is frozen until"));
   const std::uint64_t before = log_entries();
   for (int round = 0; round < 10; ++round)
     run(seconds(10));
@@ -202,7 +202,7 @@ TEST_F(GrayStepperTest, KeepsTheReasonForWaitingAfterASuccessfulCheck) {
   const int asked = asked_;
   for (int round = 0; round < 5; ++round) {
     run(seconds(10));
-    EXPECT_THAT(canary()->problem, HasSubstr("takes no changes until"));
+    EXPECT_THAT(canary()->problem, HasSubstr("is frozen until"));
   }
   EXPECT_EQ(log_entries(), before);
   EXPECT_EQ(asked_.load(), asked + 5) << "every 10 seconds";

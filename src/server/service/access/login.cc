@@ -173,7 +173,7 @@ Result<> require_login(Context& context, const Call& call, AuditAction action) {
 Task<Result<CommitResult>> log_out(Context& context, const Call& call) {
   CO_TRYV(require_login(context, call, AuditAction::logout));
   if (call.caller->token_id.empty()) {
-    co_return fail(errors::AccessKeyCannotLogOut{.id = "{id}"});
+    co_return fail(errors::AccessKeyCannotLogOut{});
   }
   log::Command command;
   auto& what = *command.mutable_revoke_token();

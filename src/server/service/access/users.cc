@@ -73,7 +73,7 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract
   if (change.password && !context.local_passwords) co_return fail(errors::LocalPasswordsOff{});
   if (change.password) CO_TRYV(identity::check_password(*change.password, change.name));
   if (change.password && call.caller->kind == identity::Caller::Kind::user && call.caller->name == change.name) {
-    co_return fail(errors::OwnPasswordNeedsCurrent{.name = "{name}"});
+    co_return fail(errors::OwnPasswordNeedsCurrent{});
   }
   if (there != nullptr && change.password && is_for_ldap(context, change.name))
     co_return fail(errors::PasswordIsInLdap{.name = change.name});

@@ -89,7 +89,7 @@ TEST_F(Members, ReportsThatAnUnansweredChangeMayContinue) {
   const auto unknown = change({.kind = Kind::remove, .node = 4});
   ASSERT_FALSE(unknown);
   EXPECT_EQ(unknown.error().code, Code::unavailable);
-  EXPECT_THAT(unknown.error().message, HasSubstr("config-center cluster status"));
+  EXPECT_THAT(unknown.error().message, HasSubstr("check the cluster status"));
 }
 
 }  // namespace

@@ -1,0 +1,67 @@
+#include "cli/option_advice.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/json.hpp>
+
+#include "cli/errors.h"
+#include "model/errors.h"
+
+namespace cc::cli {
+namespace {
+
+struct OptionAdvice {
+  Phrase advice;
+  std::vector<std::string_view> reasons;  // as in the API: this layer may not include the server's headers
+};
+
+std::vector<OptionAdvice> all_option_advice() {
+  return {
+      {errors::AddChangeRequestOption{}, {"change_request_required", "propose_instead_advice"}},
+      {errors::AddEmergencyOption{},
+       {"change_request_required", "environment_frozen", "mapping_needs_emergency", "empty_cluster_needs_approvals",
+        "rollout_in_progress", "steps_cannot_delete", "rollout_keeps_its_steps", "gray_promotion_needs_steps",
+        "gray_reaches_too_many"}},
+      {errors::AddExcludeOption{}, {"import_overwrites_local_changes"}},
+      {errors::AddForceOption{},
+       {"import_mixes_sources", "import_overwrites_local_changes", "import_changed_since_export", "import_files_blank",
+        "pipeline_undoes_changes", "promotion_would_replace_draft", "promotion_own_draft_invalid",
+        "rollback_with_force"}},
+      {errors::AddEmptyOption{}, {"empty_content_replaces_version", "empty_content_replaces_draft"}},
+      {errors::AddWithConfigsOption{}, {"delete_with_configs_advice"}},
+      {errors::AddValueOptions{}, {"promotion_values_missing"}},
+  };
+}
+
+// The member "reason" of the advice with this reason; null if the error has no such advice.
+boost::json::value* find_advice(Error& error, std::string_view reason) {
+  boost::json::value* const all = error.values.if_contains("advice");
+  if (all == nullptr || !all->is_array()) return nullptr;
+  for (boost::json::value& advice : all->get_array()) {
+    boost::json::value* const own = advice.is_object() ? advice.get_object().if_contains("reason") : nullptr;
+    if (own != nullptr && *own == boost::json::string(reason)) return own;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+Error with_option_advice(Error error) {
+  // This advice mentions a header, so it is replaced.
+  if (boost::json::value* const reason = find_advice(error, errors::ChangeMayHaveBeenMade::kReason)) {
+    *reason = errors::RepeatCommandWithKey::kReason;
+    error.message = sentence_of(error, ErrorLanguage::english);
+  }
+  const auto applies = [&](std::string_view reason) {
+    return error.reason == reason || find_advice(error, reason) != nullptr;
+  };
+  for (const OptionAdvice& each : all_option_advice()) {
+    if (std::ranges::any_of(each.reasons, applies)) error = std::move(error).with_advice(each.advice);
+  }
+  return error;
+}
+
+}  // namespace cc::cli

@@ -1,0 +1,12 @@
+// The server's errors also go to the console and to programs, so they mention no options. The command line adds its
+// own.
+#pragma once
+
+#include "base/error.h"
+
+namespace cc::cli {
+
+// Adds the options that get past this error, chosen by its reason and by the reasons of its advice.
+Error with_option_advice(Error error);
+
+}  // namespace cc::cli
