@@ -167,6 +167,13 @@ def test_a_misused_option_is_explained_in_plain_words(run, words, message):
     assert message in run(*words.split(), expect=2).stderr
 
 
+def test_an_unknown_audit_action_lists_its_group_or_examples(run):
+    related = run("audit", "--action", "config.xxxxxxxxxxxx", expect=2).stderr
+    assert "config.publish" in related and "config.delete" in related and "node." not in related
+    examples = run("audit", "--action", "xxxxxxxxxxxx", expect=2).stderr
+    assert examples.count(" config.") == 1 and examples.count(" node.") == 1
+
+
 def test_every_mistyped_command_gets_a_suggestion(run, every):
     for *group, name in sorted({path[:length] for path in every for length in (1, len(path))}):
         if len(name) > 2 and swapped(name) != name:

@@ -20,11 +20,25 @@ std::vector<std::string> audit_outcomes() {
   return all;
 }
 
+// There are too many actions to list: those in the group of `word` ("config."), or else one example from each group.
+std::vector<std::string> audit_choices(std::string_view word, const std::vector<std::string>& known) {
+  const auto group_of = [](std::string_view name) { return name.substr(0, name.find('.')); };
+  std::vector<std::string> related, examples;
+  for (const std::string& each : known) {
+    if (group_of(each) == group_of(word)) related.push_back(each);
+    if (std::ranges::find(examples, group_of(each), group_of) == examples.end()) examples.push_back(each);
+  }
+  if (!related.empty()) return related;
+  if (examples.size() < known.size()) examples.emplace_back("…");
+  return examples;
+}
+
 Result<> check_audit_word(std::string_view option, const std::string& word, const std::vector<std::string>& known) {
   if (word.empty() || std::ranges::find(known, word) != known.end()) return {};
   const std::string meant = word == "emergency" ? "--emergency" : near_miss(word, known);
-  return wrong_usage(translated("{}: unknown value \"{}\"", option, word) +
-                     (meant.empty() ? translated("; available: {}", list_text(known)) : did_you_mean(meant)));
+  return wrong_usage(
+      translated("{}: unknown value \"{}\"", option, word) +
+      (meant.empty() ? translated("; available: {}", list_text(audit_choices(word, known))) : did_you_mean(meant)));
 }
 
 Result<std::vector<AuditRecord>> newest_records(Session& session, const AuditFilter& filter, std::size_t count) {
