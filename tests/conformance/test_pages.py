@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import pathlib
 import re
 import signal
 import subprocess
@@ -10,7 +11,7 @@ import subprocess
 import pytest
 
 from client import log_in
-from node import BINARY, wait_until
+from node import ADMIN_PASSWORD, BINARY, wait_until
 from subjects import LIBRARIES, ROOT, copy_of
 
 # The heading of its sections, the file of its program there, and the same program in examples/.
@@ -37,33 +38,47 @@ def blocks(page, heading):
     return re.findall(r"^```(\w+)\n(.*?)^```", section, re.S | re.M)
 
 
+def step(number):
+    """The commands of a numbered section of the guide, block by block."""
+    heading = re.search(rf"^## ({number}\. .*)", (ROOT / GUIDE).read_text(), re.M)[1]
+    return [text for _, text in blocks(GUIDE, heading)]
+
+
 class User:
-    """Has a node, a clone, a login, and a shell in which the section Prepare of the guide has run."""
+    """Has a node and a clone as script/server leaves them, and a shell in which step 1 of the guide has run."""
 
     def __init__(self, node, folder):
         self.node, self.admin, self.folder = node, log_in(node), folder / "project"
         self.folder.mkdir()
         self.clone = copy_of(folder / "clone", "clients", *(f"examples/{each}" for each in LIBRARIES))
+        (self.clone / "build/data").mkdir(parents=True)
+        (self.clone / "build/data/admin-password").write_text(ADMIN_PASSWORD)
+        (self.clone / "build/release").symlink_to(os.path.dirname(os.path.abspath(BINARY)))
         # The tools keep their caches and settings in the real home folder.
         self.variables = {
             **os.environ,
-            "PATH": f"{os.path.dirname(BINARY)}:{os.environ['PATH']}",
             "XDG_CONFIG_HOME": str(folder / "settings"),
-            "CLONE": str(self.clone),
+            "TMPDIR": str(folder),
             "CONFIG_CENTER_COPIES": str(folder / "copies"),
-            "CONFIG_CENTER_SERVER": node.url,
         }
-        [(_, prepare)] = blocks(GUIDE, "Prepare")
-        self.variables["ACCESS_KEY"] = self.administers(prepare + 'echo "$ACCESS_KEY"').split()[-1]
+        [prepare] = step(1)
+        self.continues_after(f'cd "{self.clone}"\n{prepare}cd -')
+
+    def continues_after(self, script):
+        """Runs a script. Later ones get its variables and its current folder, as in one terminal."""
+        file = self.clone.with_name("variables")
+        self.runs(f'set -a\n{script}\nenv -0 > "{file}"')
+        self.variables = dict(each.split("=", 1) for each in file.read_text().split("\0") if each)
+        self.folder = pathlib.Path(self.variables["PWD"])
 
     def _shell(self, script):
         return ["bash", "-euc", script.replace("http://127.0.0.1:8848", self.node.url)]
 
-    def runs(self, script, status=0, **variables):
+    def runs(self, script, status=0):
         done = subprocess.run(
             self._shell(script),
             cwd=self.folder,
-            env=self.variables | variables,
+            env=self.variables,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -71,9 +86,6 @@ class User:
         )
         assert done.returncode == status, f"{script}\n{done.stdout[-4000:]}"
         return done.stdout
-
-    def administers(self, script, status=0):
-        return self.runs(script, status, CONFIG_CENTER_TOKEN=self.admin.token)
 
     def exports_the_access_key(self):
         self.variables["CONFIG_CENTER_TOKEN"] = self.variables["ACCESS_KEY"]
@@ -144,19 +156,33 @@ def test_example_follows_changes_and_is_the_program_of_the_guide(user, language)
 
 
 @pytest.mark.parametrize("language", ["python"])
-def test_program_of_the_readme_reads_and_a_check_stops_a_rollout(user, language):
+def test_program_of_the_readme_reads_its_config(user, language):
     start = user.pastes(GUIDE, language)
     [(_, program)] = blocks("README.md", "Connect a program")
     (user.folder / "main.py").write_text(program)
     assert user.runs(start) == "hello\n"
 
-    (_, program), (_, rollout) = blocks(GUIDE, "Check a change before it is used")
-    (user.folder / "main.py").write_text(program)
-    with user.starts(start) as prints:
+
+@pytest.mark.parametrize("language", ["python"])
+def test_walkthrough_stops_a_bad_change_shows_why_and_publishes_the_fix(user, language):
+    (install, start), [bad_change], [find_out], [fix, clean_up] = map(step, (2, 3, 4, 5))
+    reason = "greeting is longer than 10 characters"
+    user.continues_after(install)
+    with user.starts(start + 'echo "program=$program"; wait') as prints:
         prints("greeting: hello")
-        wait_until(lambda: user.admin.items("/v1/instances", key=CONFIG)[0]["state"] == "applied", "it reports")
-        assert "greeting is longer than 10 characters" in user.administers(rollout, status=3)
-        assert "welcome" not in prints("greeting is longer")
+
+        assert reason in user.runs(bad_change, status=3)
+        assert user.runs(f"config-center get {CONFIG}") == "greeting: hello\n"
+
+        found = user.runs(find_out)
+        assert "a very warm welcome" in found and reason in found
+
+        user.runs(fix)
+        printed = prints("greeting: welcome")
+        assert "a very warm welcome" not in printed
+
+        user.runs(re.search(r"program=\d+\n", printed)[0] + clean_up)
+        assert "steps" not in user.admin.get("/v1/environments/prod").json()
 
 
 def test_request_of_the_protocol_gets_the_snapshot_that_the_page_shows(user):
