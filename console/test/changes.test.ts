@@ -142,7 +142,7 @@ test("an edit does not replace contents that another user has saved meanwhile, a
   await node.ask("PUT", `change-requests/${number}`, { title: "Larger pool", ...contents(80) });
   await page.getByRole("heading", { level: 1, name: "Larger pool" }).waitFor();
   await page.getByRole("button", { name: "Save" }).click();
-  await page.getByRole("alert").getByText("have changed since revision").waitFor();
+  await page.getByRole("alert").getByText("has changed since revision").waitFor();
   await page.locator(".cm-line", { hasText: "wait: 55" }).waitFor();
   const now = await node.ask<{ configs: { content: string }[] }>("GET", `change-requests/${number}`);
   assert.equal(now.configs[0]?.content, contents(80).configs[0]?.content);

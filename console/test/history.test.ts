@@ -61,7 +61,7 @@ test("a rollback warns of an old password, and shows the result with the current
   await node.publish(key, "timeout: 30\npassword: new-hunter3\n");
   const page = await console.open("/apps/pay/dev/default/a.yaml");
   await page.getByRole("button", { name: "Roll back", exact: true }).click();
-  await page.getByText("puts an earlier value of password back").waitFor();
+  await page.getByText("restores an earlier value of password").waitFor();
   await page.getByLabel("Keep the current passwords").check();
   const changes = page.getByRole("region", { name: /^Changes \(now/ });
   assert.deepEqual(await changes.getByText("timeout 30 → 3000").locator("..").allInnerTexts(), ["timeout 30 → 3000"]);

@@ -23,7 +23,7 @@ TEST(ErrorJson, KeepsAllPartsOfAnError) {
   EXPECT_EQ(got.code, sent.code);
   EXPECT_EQ(got.message, sent.message);
   EXPECT_EQ(got.details, sent.details);
-  EXPECT_EQ(sentence_of(got, ErrorLanguage::chinese), "first；是不是想写“x”？");
+  EXPECT_EQ(sentence_of(got, ErrorLanguage::chinese), "first；您是否想输入“x”？");
   EXPECT_EQ(error_from_problem(problem_json(sent)).values, sent.values);
 }
 

@@ -15,7 +15,7 @@ TEST(Error, KeepsItsReasonWhenContextAndAdviceAreAdded) {
   EXPECT_TRUE(error.is<errors::Other>());
   EXPECT_EQ(error.message, "a.yaml: x; did you mean \"y\"?");
   EXPECT_EQ(sentence_of(error, ErrorLanguage::english), error.message);
-  EXPECT_EQ(sentence_of(error, ErrorLanguage::chinese), "a.yaml：x；是不是想写“y”？");
+  EXPECT_EQ(sentence_of(error, ErrorLanguage::chinese), "a.yaml：x；您是否想输入“y”？");
 }
 
 TEST(Error, WritesListsAndCausesInTheSameLanguage) {

@@ -53,7 +53,7 @@ TEST(Record, ReadsWhatItHasWritten) {
 TEST(Record, TheServerRefusesUnknownHiddenAndMissingMembers) {
   EXPECT_TRUE(machine_of(R"({"name":"a","owner":null,"colour":1})").error().is<errors::UnknownMember>());
   EXPECT_TRUE(machine_of(R"({"name":"a","owner":null,"password":"x"})").error().is<errors::UnknownMember>());
-  EXPECT_EQ(machine_of(R"({"owner":null})").error().message, R"(the body lacks "name", a string)");
+  EXPECT_EQ(machine_of(R"({"owner":null})").error().message, R"(the body is missing "name", a string)");
 }
 
 TEST(Record, AClientReadsTheResponseOfAnotherRelease) {

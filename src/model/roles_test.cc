@@ -39,9 +39,9 @@ TEST(Roles, HaveNamesThatParse) {
   const Result<Role> none = parse_role("root");
   ASSERT_FALSE(none);
   EXPECT_EQ(none.error().code, Code::invalid_argument);
-  EXPECT_EQ(
-      none.error().message,
-      "no role \"root\"; there are: admin, developer, publisher, operator, auditor, viewer, emergency, secrets, keys");
+  EXPECT_EQ(none.error().message,
+            "unknown role \"root\"; available: admin, developer, publisher, operator, auditor, viewer, emergency, "
+            "secrets, keys");
 }
 
 TEST(Scopes, DescribeWhereTheyApply) {

@@ -25,32 +25,32 @@ TEST(Names, AcceptAnyPrintableUtf8) {
 
 TEST(Names, RejectEmptyTextAndDots) {
   EXPECT_EQ(name_verdict(""), "application is empty; give it a name");
-  EXPECT_EQ(name_verdict("."), "application may not be \".\"");
-  EXPECT_EQ(name_verdict(".."), "application may not be \"..\"");
+  EXPECT_EQ(name_verdict("."), "application cannot be \".\"");
+  EXPECT_EQ(name_verdict(".."), "application cannot be \"..\"");
 }
 
 TEST(Names, RejectSlashesAndControlCharacters) {
   EXPECT_EQ(name_verdict("a/b"), "application \"a/b\" must not contain '/'");
-  EXPECT_EQ(name_verdict("a\nb"), "application \"a\\x0Ab\" holds the control character U+000A at byte 2; remove it");
+  EXPECT_EQ(name_verdict("a\nb"), "application \"a\\x0Ab\" contains the control character U+000A at byte 2; remove it");
   EXPECT_EQ(name_verdict(std::string_view("a\0", 2)),
-            "application \"a\\x00\" holds the control character U+0000 at byte 2; remove it");
-  EXPECT_EQ(name_verdict("\x7F"), "application \"\\x7F\" holds the control character U+007F at byte 1; remove it");
-  EXPECT_TRUE(name_verdict("a\xC2\x85").ends_with("holds the control character U+0085 at byte 2; remove it"));
+            "application \"a\\x00\" contains the control character U+0000 at byte 2; remove it");
+  EXPECT_EQ(name_verdict("\x7F"), "application \"\\x7F\" contains the control character U+007F at byte 1; remove it");
+  EXPECT_TRUE(name_verdict("a\xC2\x85").ends_with("contains the control character U+0085 at byte 2; remove it"));
 }
 
 TEST(Names, RejectInvisibleCharacters) {
   for (const auto& [character, code] : {std::pair("\u200B", "U+200B"), std::pair("\u202E", "U+202E"),
                                         std::pair("\uFEFF", "U+FEFF"), std::pair("\u2028", "U+2028")}) {
     EXPECT_TRUE(name_verdict("a" + std::string(character) + "b")
-                    .ends_with("holds the invisible character " + std::string(code) + " at byte 2; remove it"));
+                    .ends_with("contains the invisible character " + std::string(code) + " at byte 2; remove it"));
   }
 }
 
 TEST(Names, RejectBlanksAtTheBeginningAndEnd) {
-  EXPECT_EQ(name_verdict(" a"), "application \" a\" begins with a blank; remove it");
-  EXPECT_EQ(name_verdict("a "), "application \"a \" ends with a blank; remove it");
-  EXPECT_EQ(name_verdict("a\u3000"), "application \"a\u3000\" ends with a blank; remove it");
-  EXPECT_EQ(name_verdict("\u00A0"), "application \"\u00A0\" begins with a blank; remove it");
+  EXPECT_EQ(name_verdict(" a"), "application \" a\" begins with whitespace; remove it");
+  EXPECT_EQ(name_verdict("a "), "application \"a \" ends with whitespace; remove it");
+  EXPECT_EQ(name_verdict("a\u3000"), "application \"a\u3000\" ends with whitespace; remove it");
+  EXPECT_EQ(name_verdict("\u00A0"), "application \"\u00A0\" begins with whitespace; remove it");
 }
 
 TEST(Names, RejectInvalidUtf8) {
@@ -78,13 +78,13 @@ TEST(Labels, AcceptAnyVisibleTextOnOneLine) {
 TEST(ConfigNames, ConsistOfSegmentsBetweenSlashes) {
   EXPECT_EQ(config_name_verdict("application.yaml"), "accepted");
   EXPECT_EQ(config_name_verdict("conf.d/数据库/pool size.toml"), "accepted");
-  EXPECT_EQ(config_name_verdict(""), "config name is empty; give it one, such as application.yaml");
+  EXPECT_EQ(config_name_verdict(""), "config name is empty; use a name such as application.yaml");
   const std::string empty_segment = " has an empty segment; write one '/' between segments and none at the ends";
   for (const std::string_view name : {"/a", "a/", "a//b", "/"}) {
     EXPECT_EQ(config_name_verdict(name), "config name \"" + std::string(name) + "\"" + empty_segment);
   }
-  EXPECT_EQ(config_name_verdict("a/../b"), "segment of the config name may not be \"..\"");
-  EXPECT_EQ(config_name_verdict("a /b"), "segment of the config name \"a \" ends with a blank; remove it");
+  EXPECT_EQ(config_name_verdict("a/../b"), "segment of the config name cannot be \"..\"");
+  EXPECT_EQ(config_name_verdict("a /b"), "segment of the config name \"a \" ends with whitespace; remove it");
 }
 
 TEST(ConfigNames, LimitBytes) {
@@ -116,12 +116,12 @@ TEST(ConfigKeys, ReportTheInvalidPart) {
     return key ? "accepted" : key.error().message;
   };
   EXPECT_EQ(message("prod/shop/default"),
-            "\"prod/shop/default\" is not the address of a config; write environment/application/cluster/name, such as "
+            "\"prod/shop/default\" is not a config address; write environment/application/cluster/name, such as "
             "prod/order-service/default/application.yaml");
   EXPECT_EQ(message("/shop/default/a"), "environment is empty; give it a name");
   EXPECT_EQ(message("prod//default/a"), "application is empty; give it a name");
-  EXPECT_EQ(message("prod/shop/../a"), "cluster may not be \"..\"");
-  EXPECT_EQ(message("prod/shop/default/"), "config name is empty; give it one, such as application.yaml");
+  EXPECT_EQ(message("prod/shop/../a"), "cluster cannot be \"..\"");
+  EXPECT_EQ(message("prod/shop/default/"), "config name is empty; use a name such as application.yaml");
   EXPECT_EQ(message("prod/shop/default//a"),
             "config name \"/a\" has an empty segment; write one '/' between segments and none at the ends");
 }
@@ -133,7 +133,7 @@ TEST(Formats, HaveNamesThatParse) {
   }
   const Result<Format> none = parse_format("YAML");
   ASSERT_FALSE(none);
-  EXPECT_EQ(none.error().message, "no format \"YAML\"; there are: properties, yaml, json, toml, env, xml, text");
+  EXPECT_EQ(none.error().message, "unknown format \"YAML\"; available: properties, yaml, json, toml, env, xml, text");
 }
 
 TEST(Formats, FollowFromTheLastExtension) {

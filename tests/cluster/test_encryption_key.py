@@ -45,7 +45,9 @@ def test_changes_the_encryption_key_under_load(make_group, seed):
             group[1], security_encryption_key=NEW, security_previous_encryption_key=SECRETS["security_encryption_key"]
         )
         refused = Client(group[1], group.token).post("/v1/encryption/rotate")
-        assert refused.status == 503 and "node 2, 3 has another security.encryption_key" in refused.error[1], refused
+        assert refused.status == 503 and "node 2, 3 has a different security.encryption_key" in refused.error[1], (
+            refused
+        )
         for number in (2, 3):
             restart(
                 group[number],

@@ -170,7 +170,7 @@ def test_restore_refuses_a_comparison_that_lacks_changes(cli, node, tmp_path):
     seen = admin.publish(key, b"published after the comparison")["revision"]
     node.stop()
     restore = ("backup", "restore", made["file"], "--data-dir", node.data, "--replace", "--yes")
-    assert "have changed since the comparison" in cli(*restore, "--since", since, expect=1).stderr
+    assert "has changed since the comparison" in cli(*restore, "--since", since, expect=1).stderr
     assert "without --nothing-newer" in cli(*restore, "--nothing-newer", expect=1).stderr
     compare()
     cli(*restore, "--since", since)

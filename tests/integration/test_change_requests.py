@@ -173,7 +173,7 @@ def test_shows_a_secret_to_its_author_and_to_users_with_the_permission_reveal(no
     hidden = read(zhang, request)["configs"][0]
     assert hidden["masked"] and hidden["content"] == "***" and "correct-horse" not in json.dumps(hidden)
     assert read(admin, request)["configs"][0]["content"] == secret
-    assert "permission reveal" in review(zhang, request, expect=403).error[1], "zhang has not seen it"
+    assert "reveal permission" in review(zhang, request, expect=403).error[1], "zhang has not seen it"
     review(admin, request)
     publish(zhang, request)
     assert admin.read(guarded).text == secret and admin.get(config(guarded)).headers["X-Config-Secret"] == "true"

@@ -74,7 +74,7 @@ def test_approves_only_content_that_was_shown(cli, admin, make_user, guarded):
     assert "+a: 2" in terminal.read_until(lambda shown: "Really approve" in shown)
     li.put(f"{REQUESTS}/{number}", {"configs": [{"key": guarded, "content": "a: 666\n"}]}, expect=200)
     terminal.type("y\n")
-    assert terminal.end() == 1 and "have changed since" in terminal.shown
+    assert terminal.end() == 1 and "has changed since" in terminal.shown
     assert read(li, request)["approvals"] == []
 
     # Content without approvals is also published only after the user has seen it.

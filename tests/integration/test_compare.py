@@ -116,7 +116,7 @@ def test_does_not_show_or_confirm_secrets(admin, make_user, places):
 def test_compares_only_places_of_the_same_kind(admin, cli, places):
     assert "different kinds" in cli("diff", "staging", places[1], expect=1).stderr
     admin.get("/v1/compare", query={"left": "staging"}, expect=400)
-    assert "no environment" in cli("diff", "stagin", "prod", expect=1).stderr
+    assert 'environment "stagin" does not exist' in cli("diff", "stagin", "prod", expect=1).stderr
     assert "specify a second place to compare with" in cli("diff", "staging", expect=2).stderr
 
 
@@ -138,17 +138,17 @@ def test_mistyped_names_are_an_error(admin, cli, places):
     """Otherwise there would be no differences, and a check in a pipeline would always succeed."""
     test, prod = places
     for left, right, missing in (
-        (test + "x", prod + "x", 'no application "{}x"'.format(test.split("/")[1])),
-        (test, prod + "x", "no application"),
-        (f"{test}/defualt", f"{prod}/defualt", f"no cluster {test}/defualt"),
+        (test + "x", prod + "x", 'application "{}x" does not exist'.format(test.split("/")[1])),
+        (test, prod + "x", 'x" does not exist'),
+        (f"{test}/defualt", f"{prod}/defualt", f"cluster {test}/defualt does not exist"),
         (
             f"{test}/default/aplication.yaml",
             f"{prod}/default/aplication.yaml",
-            f"no config {test}/default/aplication.yaml",
+            f"config {test}/default/aplication.yaml does not exist",
         ),
     ):
         assert missing in cli("diff", left, right, "--exit-code", expect=1).stderr
-    assert "no application" in cli("diff", prod + "x", "--left-at", "2026-01-01", "--exit-code", expect=1).stderr
+    assert 'x" does not exist' in cli("diff", prod + "x", "--left-at", "2026-01-01", "--exit-code", expect=1).stderr
     # A config or a cluster that only one environment has is a difference.
     assert "new.txt" in cli("diff", test, prod).stdout
     assert len(compare(admin, f"{test}/default/new.txt", f"{prod}/default/new.txt")[0]) == 1

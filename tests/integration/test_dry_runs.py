@@ -123,10 +123,10 @@ def test_rejects_the_idempotency_key_of_another_request(cli, admin, key):
     admin.put(config(key), NEW.encode(), query={"dry_run": "true"}, headers=used, expect=204)
     for dry_run in ({"dry_run": "true"}, {}):
         refused = admin.put(config(key), b"size: 4\n", query=dry_run, headers=used, expect=422)
-        assert "was used before, for another request" in refused.text
+        assert "was already used for a different request" in refused.text
     for more in (["--dry-run"], []):
         publish = ("--idempotency-key", used["Idempotency-Key"], "publish", key, "--file", "-", *more)
-        assert "was used before, for another request" in cli(*publish, input="size: 4\n", expect=1).stderr
+        assert "was already used for a different request" in cli(*publish, input="size: 4\n", expect=1).stderr
 
 
 def test_returns_no_body_and_changes_nothing(admin, key):
@@ -146,7 +146,7 @@ def test_rejects_a_gray_release_of_too_many_instances(cli, admin, key):
     admin.put(f"/v1/gray/{key}", {"content": NEW, "percent": 60}, query={"gray": "first"}, expect=201)
     second = ("gray", "start", key, "--name", "second", "--file", "-", "--percent", "50")
     for more in ((), ("--dry-run",)):
-        assert "leave 40 %" in cli(*second, *more, input=NEW, expect=1).stderr
+        assert "leave only 40%" in cli(*second, *more, input=NEW, expect=1).stderr
     assert "no gray release second" in cli("gray", "promote", key, "second", "--dry-run", expect=1).stderr
 
 

@@ -132,7 +132,7 @@ def test_emergency_is_another_request_than_the_refused_one(admin, app, guarded):
     once = {"Idempotency-Key": f"urgent-{app}"}
     admin.put(config(guarded), b"a: 8\n", headers=once, expect=403)
     refused = admin.put(config(guarded), b"a: 8\n", headers={**once, "X-Config-Emergency": "shop is down"}, expect=422)
-    assert "give each request its own" in refused.error[1]
+    assert "use a new key for each request" in refused.error[1]
     assert admin.put(config(guarded), b"a: 8\n", headers=once, expect=403).headers["X-Config-Repeated"] == "true"
 
 

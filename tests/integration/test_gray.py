@@ -607,7 +607,7 @@ def test_guard_logs_in_with_encrypted_credentials(node, cli, admin, instance, ke
         Prometheus.logins.clear()
         cli(*change, "--guard-prometheus", shown)
         wait_until(lambda: "Bearer guard-token" in Prometheus.logins, "the shortened address keeps the guard")
-        assert "whole address" in cli(*change, "--guard-prometheus", "http://other/…", expect=1).stderr
+        assert "full address" in cli(*change, "--guard-prometheus", "http://other/…", expect=1).stderr
         stored = b"".join(file.read_bytes() for file in node.data.rglob("*") if file.is_file())
         assert b"guard-password" not in stored and b"guard-token" not in stored
     finally:

@@ -211,7 +211,7 @@ def test_failed_logins_delay_only_that_user(make_node, tmp_path):
     assert "unlocked the user anna" in cli("user", "unlock", "anna").stdout
     assert "locked" not in cli("user", "list").stdout
     assert login(anyone, "anna", "password of anna").status == 200
-    assert "there is no user nobody" in cli("user", "unlock", "nobody", expect=1).stderr
+    assert "user nobody does not exist" in cli("user", "unlock", "nobody", expect=1).stderr
 
 
 def test_delay_after_failed_logins_ends(make_node):

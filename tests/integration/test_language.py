@@ -56,7 +56,7 @@ def test_errors_of_the_server_are_in_chinese(chinese, key):
     chinese("publish", key, "--file", "-", input="a: 1\n")
     assert re.search(f"配置 {key} 在修订号 1 之后已被修改：admin 于 .* 发布了版本 1。", refusal(key, "--if-match", "1"))
     assert "第 2 行" in refusal(key, content="a: 1\na: 2\n")
-    assert "没有用户“nobody”" in chinese("user", "disable", "nobody", expect=1).stderr
+    assert "用户“nobody”不存在" in chinese("user", "disable", "nobody", expect=1).stderr
     draft = chinese("draft", "save", key, "--file", "-", input="a: 1\na: 2\n")
     assert "第 2 行" in draft.stderr and "duplicate" not in draft.stderr
 

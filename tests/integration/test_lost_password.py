@@ -27,7 +27,8 @@ def test_resets_a_password_without_a_login(make_node, tmp_path):
     assert "password (shown once)" not in cli(*reset, "--password-file", tmp_path / "new").stdout
     admin = log_in(node, "admin", "a password of my own")
     assert (
-        "there is no user nobody" in cli("user", "reset-password", "nobody", "--data-dir", node.data, expect=1).stderr
+        "user nobody does not exist"
+        in cli("user", "reset-password", "nobody", "--data-dir", node.data, expect=1).stderr
     )
     admin.put("/v1/users/bob", {"password": "password of bob", "disabled": True}, expect=201)
     assert "bob is disabled" in cli("user", "reset-password", "bob", "--data-dir", node.data, expect=1).stderr

@@ -223,7 +223,7 @@ def test_clients_find_what_was_imported(cli, client, app, group, tmp_path, place
     export.write_bytes(zipped({f"{group}/{app}.yaml": "a: 1\n", ".meta.yml": ""}))
     cli("app", "mapping", "set", "nacos-group", group, app)
     cli("app", "mapping", "set", "nacos-data-id", f"{app}.yaml", "application.yaml")
-    assert "no Nacos client" not in cli("apply", export, "--to", place.format(app), *options).stderr
+    assert "Nacos client" not in cli("apply", export, "--to", place.format(app), *options).stderr
     assert read_as_nacos(client, group, f"{app}.yaml", "prod") == "a: 1\n"
 
 

@@ -131,7 +131,7 @@ def test_dry_run_of_a_change_request_fails_for_the_same_reason(pipeline, admin, 
         refused = pipeline(
             "apply", folder, "--to", f"dev/{app}/default", "--change-request", "x" * 300, *more, expect=1
         )
-        assert "the title has 300 bytes" in refused.stderr
+        assert "the title is 300 bytes" in refused.stderr
     assert change_requests(admin, app) == {}
 
 

@@ -47,4 +47,4 @@ def test_needs_the_secret_of_the_nodes(make_node, probe):
 def test_fails_if_a_server_does_not_get_the_change(make_node, probe):
     one, other = (make_node(name=name, security_jwt_secret=SECRET) for name in ("one", "other"))
     message = probe(one, other, expect=1)["message"]
-    assert message == f"what was written through {one.url} is not read through {other.url}"
+    assert message == f"a value written through {one.url} cannot be read through {other.url}"

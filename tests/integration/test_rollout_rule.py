@@ -372,7 +372,7 @@ def test_a_gray_release_by_hand_cannot_name_most_instances(node, admin, everybod
     for name in ("shop-1", "shop-2"):
         place.instance.get(config(place.key), headers={"X-Config-Instance": name}, expect=200)
     path, query = f"/v1/gray/{place.key}", {"gray": "mine"}
-    assert "at most 50 %" in admin.put(path, {"content": NEW.decode(), **everybody}, query=query, expect=403).error[1]
+    assert "at most 50%" in admin.put(path, {"content": NEW.decode(), **everybody}, query=query, expect=403).error[1]
     admin.put(path, {"content": NEW.decode(), "members": ["shop-0"]}, query=query, expect=201)
     admin.put(path, everybody, query=query, expect=403)
 

@@ -21,7 +21,7 @@ SCHEMA = {
 }
 GOOD = b"server:\n  port: 80\n"
 BAD = b"server:\n  port: eighty\n  hots: a\n"
-TOLD = ['server.port must be an integer, not "eighty"', 'server.hots is not known; did you mean "host"?']
+TOLD = ['server.port must be an integer, not "eighty"', 'server.hots is not a known key; did you mean "host"?']
 
 
 def put_schema(admin, pattern, schema, expect=(200, 201), **query):
@@ -180,7 +180,7 @@ def test_survive_restarts_and_repeated_requests(make_node):
     [
         ({"$ref": "https://example.com/schema.json"}, "Nothing is fetched"),
         ({"pattern": "(?=x)"}, "cannot be used"),
-        ({"$ref": "#"}, "has no end"),
+        ({"$ref": "#"}, "never terminates"),
         ({"unevaluatedProperties": False}, "is not supported"),
     ],
 )
@@ -195,5 +195,5 @@ def test_hostile_schema_does_not_delay_others(admin, app):
     defs = {f"s{i}": {"allOf": [{"$ref": f"#/$defs/s{i + 1}"}] * 2} for i in range(40)}
     put_schema(admin, f"dev/{app}/default/*", {"$ref": "#/$defs/s0", "$defs": {**defs, "s40": {"type": "object"}}})
     answer = admin.put(config(f"dev/{app}/default/a.yaml"), b"a: 1\n", expect=400)
-    assert "takes too long to be checked" in answer.error[1]
+    assert "takes too long to check" in answer.error[1]
     admin.publish(f"dev/{app}/other/a.yaml", b"a: 1\n")

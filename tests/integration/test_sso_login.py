@@ -85,7 +85,7 @@ def test_login_opens_a_browser_and_waits_for_it(node, provider, tmp_path):
 def test_login_without_a_browser_asks_for_the_code(command, provider):
     provider.choose("li")
     with waiting_login(command) as (process, link):
-        assert "Never give it to another person" in browse(link)[1]
+        assert "Never share it with anyone" in browse(link)[1]
         finish(process, code_at(link) + "\n")
     assert command.json("user", "whoami")["name"] == "li"
 

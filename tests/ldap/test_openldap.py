@@ -68,7 +68,7 @@ def test_user_is_known_by_the_entry_and_has_no_password_here(slapd, make_node):
     assert attempt(node, "anna.b", password_of("anna"), expect=200).json()["user"] == "anna"
     slapd.add_person("anna")
     attempt(node, "anna", password_of("anna"), expect=401)
-    wait_for_audit(admin, "there is another user")
+    wait_for_audit(admin, "a different user named")
     refused = admin.put("/v1/users/anna/password", {"password": "a password of its own"}, expect=400)
     assert "change it in the directory" in refused.error[1]
 

@@ -41,13 +41,13 @@ TEST(CheckJson, RejectsATrailingComma) {
 }
 
 TEST(CheckJson, RejectsComments) {
-  EXPECT_EQ(json("// why\n{}"), "line 1, column 1: comments are not JSON");
-  EXPECT_EQ(json("{\n  /* why */ \"a\": 1}"), "line 2, column 3: comments are not JSON");
-  EXPECT_EQ(json("# why\n{}"), "line 1, column 1: comments are not JSON");
+  EXPECT_EQ(json("// why\n{}"), "line 1, column 1: JSON does not allow comments");
+  EXPECT_EQ(json("{\n  /* why */ \"a\": 1}"), "line 2, column 3: JSON does not allow comments");
+  EXPECT_EQ(json("# why\n{}"), "line 1, column 1: JSON does not allow comments");
 }
 
 TEST(CheckJson, RejectsOtherDialects) {
-  EXPECT_EQ(json("{'a': 1}"), "line 1, column 2: strings must be in double quotation marks");
+  EXPECT_EQ(json("{'a': 1}"), "line 1, column 2: strings must be in double quotes");
   EXPECT_EQ(json("{a: 1}"), "line 1, column 2: syntax error at \"a\"");
   EXPECT_EQ(json("[01]"), "line 1, column 3: syntax error at \"1\"");
   EXPECT_EQ(json("[NaN]"), "line 1, column 2: syntax error at \"N\"");

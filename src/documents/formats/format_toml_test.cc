@@ -47,13 +47,11 @@ TEST(CheckToml, RejectsDuplicates) {
 TEST(CheckToml, ReportsThePositionOfAnError) {
   EXPECT_EQ(toml("a = \n"), "line 1, column 5: expected value, saw '\\n'");
   EXPECT_EQ(toml("a = 1\n中 = 2\n"),
-            "line 2, column 1: only ASCII may stand outside of quotation marks; quote the key or the value");
-  EXPECT_EQ(toml("中文\n"),
-            "line 1, column 1: only ASCII may stand outside of quotation marks; quote the key or the value");
+            "line 2, column 1: only ASCII is allowed outside quotes; quote the key or the value");
+  EXPECT_EQ(toml("中文\n"), "line 1, column 1: only ASCII is allowed outside quotes; quote the key or the value");
   EXPECT_EQ(toml("a = '中' b\n"), "line 1, column 9: expected a comment or whitespace, saw 'b'");
   EXPECT_EQ(toml("a = [1, 2\n"), "line 2, column 1: encountered end-of-file");
-  EXPECT_EQ(toml("a = 1 é\n"),
-            "line 1, column 7: only ASCII may stand outside of quotation marks; quote the key or the value");
+  EXPECT_EQ(toml("a = 1 é\n"), "line 1, column 7: only ASCII is allowed outside quotes; quote the key or the value");
   EXPECT_EQ(toml("a = n\n"), "line 1, column 6: expected 'nan', saw 'n\\x0A'");
   EXPECT_EQ(toml("[=]\n"), "line 1, column 2: expected bare key starting character or string delimiter, saw '='");
   EXPECT_EQ(toml("[[[a]]]\n"), "line 1, column 3: expected bare key starting character or string delimiter, saw '['");
@@ -88,7 +86,7 @@ TEST(CheckToml, AcceptsUpTo20000Tables) {
     content += "a" + std::to_string(i) + ".b=1\n";
   EXPECT_EQ(toml(content), "accepted");
   EXPECT_EQ(toml(content + "c.d=1"),
-            "line 20001, column 2: more than 20000 tables and dotted keys; divide the document");
+            "line 20001, column 2: more than 20000 tables and dotted keys; split the document");
 }
 
 }  // namespace

@@ -15,8 +15,7 @@ std::string unexpected_in_tag(int column, const std::string& found) {
 }
 
 std::string unclosed_markup(int column, const std::string& start) {
-  return "line 1, column " + std::to_string(column) + ": \"" + start +
-         "\" is not closed; check its end and its quotation marks";
+  return "line 1, column " + std::to_string(column) + ": \"" + start + "\" is not closed; check its end and its quotes";
 }
 
 TEST(CheckXml, AcceptsWellFormedDocuments) {
@@ -61,15 +60,15 @@ TEST(CheckXml, RejectsInvalidAttributes) {
 }
 
 TEST(CheckXml, NeverResolvesEntities) {
-  const std::string unknown = " is not known; only amp, lt, gt, quot and apos are, and characters by number";
-  EXPECT_EQ(xml("<a>&nbsp;</a>"), "line 1, column 4: entity \"nbsp\"" + unknown);
-  EXPECT_EQ(xml("<a b='&xxe;'/>"), "line 1, column 7: entity \"xxe\"" + unknown);
-  EXPECT_EQ(xml("<!DOCTYPE a SYSTEM 'a.dtd'>\n<a>&nbsp;</a>"), "line 2, column 4: entity \"nbsp\"" + unknown);
-  EXPECT_EQ(xml("<!DOCTYPE a SYSTEM 'a.dtd'>\n<a b='&lt;&x;'/>"), "line 2, column 11: entity \"x\"" + unknown);
-  EXPECT_EQ(xml("<a>1 & 2</a>"), "line 1, column 6: \"&\" that begins no reference; write \"&amp;\"");
+  const std::string unknown = "; use amp, lt, gt, quot, apos or a numeric character reference";
+  EXPECT_EQ(xml("<a>&nbsp;</a>"), "line 1, column 4: unknown entity \"nbsp\"" + unknown);
+  EXPECT_EQ(xml("<a b='&xxe;'/>"), "line 1, column 7: unknown entity \"xxe\"" + unknown);
+  EXPECT_EQ(xml("<!DOCTYPE a SYSTEM 'a.dtd'>\n<a>&nbsp;</a>"), "line 2, column 4: unknown entity \"nbsp\"" + unknown);
+  EXPECT_EQ(xml("<!DOCTYPE a SYSTEM 'a.dtd'>\n<a b='&lt;&x;'/>"), "line 2, column 11: unknown entity \"x\"" + unknown);
+  EXPECT_EQ(xml("<a>1 & 2</a>"), "line 1, column 6: \"&\" does not start a reference; write \"&amp;\"");
   for (const std::string reference : {"&#;", "&#x;", "&#1a;", "&b=2"})
-    EXPECT_EQ(xml("<a b='" + reference + "'/>"), "line 1, column 7: \"&\" that begins no reference; write \"&amp;\"");
-  EXPECT_EQ(xml("<a>&;</a>"), "line 1, column 4: \"&\" that begins no reference; write \"&amp;\"");
+    EXPECT_EQ(xml("<a b='" + reference + "'/>"), "line 1, column 7: \"&\" does not start a reference; write \"&amp;\"");
+  EXPECT_EQ(xml("<a>&;</a>"), "line 1, column 4: \"&\" does not start a reference; write \"&amp;\"");
   for (const std::string_view number : {"#0", "#x0", "#xD800", "#x110000", "#xFFFE", "#99999999999"}) {
     EXPECT_EQ(xml("<a>&" + std::string(number) + ";</a>"),
               "line 1, column 4: reference to a character that XML forbids")
@@ -80,14 +79,14 @@ TEST(CheckXml, NeverResolvesEntities) {
 TEST(CheckXml, AcceptsADocumentTypeWithoutDeclarations) {
   EXPECT_EQ(xml("<!DOCTYPE properties SYSTEM \"http://java.sun.com/dtd/properties.dtd\">\n<properties/>"), "accepted");
   EXPECT_EQ(xml("<!DOCTYPE mapper PUBLIC \"-//mybatis.org//DTD Mapper 3.0//EN\" 'mapper>[.dtd'><mapper/>"), "accepted");
-  const std::string own = "DOCTYPE with declarations of its own; entities are not accepted, write their values";
+  const std::string own = "DOCTYPE with declarations of its own; entities are not accepted, so write out their values";
   EXPECT_EQ(xml("<!DOCTYPE a [<!ENTITY x SYSTEM \"file:///etc/passwd\">]><a>&x;</a>"), "line 1, column 13: " + own);
   EXPECT_EQ(xml("<!DOCTYPE a\n[]><a/>"), "line 2, column 1: " + own);
   EXPECT_EQ(xml("<a/><!DOCTYPE a>"),
             "line 1, column 5: content after the root element; a document has one root, which contains everything");
   EXPECT_EQ(xml("<!DOCTYPE a><!DOCTYPE a><a/>"),
             "line 1, column 13: unexpected \"<!DOCTYPE\"; before the root element only comments, <?…?> and one "
-            "<!DOCTYPE name SYSTEM \"…\"> may stand");
+            "<!DOCTYPE name SYSTEM \"…\"> are allowed");
   EXPECT_EQ(xml("<!DOCTYPE a"), "line 1, column 12: no root element");
 }
 

@@ -10,7 +10,7 @@ std::string yaml(std::string_view content) {
 }
 
 TEST(CheckYaml, LimitsItemsInATreeToAboutTwoHundredThousand) {
-  const std::string refused = "more than 200000 items in one […] or {…}; divide it";
+  const std::string refused = "more than 200000 items in one […] or {…}; split it";
   EXPECT_EQ(yaml("[" + repeat("1,", 200'000) + "]"), "accepted");
   EXPECT_EQ(yaml("- a\n- [" + repeat("1,", 210'000) + "]"), "line 1, column 3: " + refused);
   EXPECT_EQ(yaml("{a: [" + repeat("1,", 210'000) + "]}"), "line 1, column 1: " + refused);

@@ -32,7 +32,7 @@ TEST(CheckYaml, AcceptsABlockTextAfterAnAnchorOrATag) {
         "- &a |\r\n  make\r\n- *a\r\n", "a: |\n  - &a |\n  make\nb: 'x\n  - &a |\n  y'\n"})
     EXPECT_EQ(yaml(fine), "accepted") << fine;
   EXPECT_EQ(yaml("- &a |\n  make\n it\n"),
-            "line 3, column 2: expected an item of the sequence, or its end; check the indentation");
+            "line 3, column 2: expected an item or the end of the list; check the indentation");
   EXPECT_EQ(yaml("- &a |\n  make\n- {a: 1, a: 2}\n"), "line 3, column 10: duplicate key \"a\" (first on line 3)");
 }
 
@@ -60,7 +60,7 @@ TEST(CheckYaml, RejectsTwoNodesInOneDocument) {
 
 TEST(CheckYaml, RejectsInvalidStartsOfANode) {
   EXPECT_EQ(yaml(",\n"), "line 1, column 1: expected the end of the document, or \"---\" before another one");
-  EXPECT_EQ(yaml("...\n,\n"), "line 2, column 1: character that may not begin a value; quote the text");
+  EXPECT_EQ(yaml("...\n,\n"), "line 2, column 1: a value cannot start with this character; quote the text");
 }
 
 TEST(CheckYaml, RejectsADuplicateKeyInOneMapping) {
@@ -104,7 +104,7 @@ TEST(CheckYaml, NeverExpandsAnAliasBomb) {
       bomb += ", " + previous;
     bomb += "]\n";
   }
-  EXPECT_EQ(yaml(bomb), "line 7, column 25: aliases that expand to more than 10 MiB");
+  EXPECT_EQ(yaml(bomb), "line 7, column 25: aliases expand to more than 10 MiB");
 }
 
 TEST(CheckYaml, CountsExpandedAliasesOfAllDocuments) {
@@ -112,7 +112,7 @@ TEST(CheckYaml, CountsExpandedAliasesOfAllDocuments) {
   for (int i = 0; i < 60; ++i)
     document += "b" + std::to_string(i) + ": *a\n";
   EXPECT_EQ(yaml(document), "accepted");
-  EXPECT_EQ(yaml(document + document), "line 109, column 6: aliases that expand to more than 10 MiB");
+  EXPECT_EQ(yaml(document + document), "line 109, column 6: aliases expand to more than 10 MiB");
 }
 
 TEST(CheckYaml, CountsLevelsThroughAliases) {
@@ -126,7 +126,7 @@ TEST(CheckYaml, CountsLevelsThroughAliases) {
 }
 
 TEST(CheckYaml, RejectsTabsAsIndentation) {
-  const std::string tab = "indented by a tab; YAML requires blanks";
+  const std::string tab = "indented with a tab; YAML requires spaces";
   EXPECT_EQ(yaml("a:\n\tb: 1\n"), "line 2, column 2: " + tab);
   EXPECT_EQ(yaml("a:\n\t- b\n"), "line 2, column 2: illegal block entry");
   EXPECT_EQ(yaml("a:\n  \tb: 1\n"), "line 2, column 4: " + tab);
@@ -144,17 +144,17 @@ TEST(CheckYaml, ReportsThePositionOfAnError) {
   EXPECT_EQ(yaml("a: [1, 2\nb: 3\n"), "line 2, column 2: expected \",\" or \"]\"");
   EXPECT_EQ(yaml("a: 'b\n"), "line 1, column 4: quotation mark is not closed");
   EXPECT_EQ(yaml("a: b: c\n"),
-            "line 1, column 5: \":\" where no mapping may begin; quote the text, or check the indentation");
+            "line 1, column 5: \":\" cannot start a mapping here; quote the text, or check the indentation");
   EXPECT_EQ(yaml("a:\n  - b\n c: 1\n"),
-            "line 3, column 2: expected a key of the mapping, or its end; check the indentation");
-  EXPECT_EQ(yaml("中文: @x\n"), "line 1, column 5: character that may not begin a value; quote the text");
+            "line 3, column 2: expected a key or the end of the mapping; check the indentation");
+  EXPECT_EQ(yaml("中文: @x\n"), "line 1, column 5: a value cannot start with this character; quote the text");
   EXPECT_EQ(yaml("a: \"\\q\"\n"), "line 1, column 7: unknown escape; write \\\\ for a backslash");
   EXPECT_EQ(yaml("a: }\n"), "line 1, column 4: illegal flow end");
-  EXPECT_EQ(yaml("a: 'b' c\n"), "line 1, column 8: expected a key of the mapping, or its end; check the indentation");
+  EXPECT_EQ(yaml("a: 'b' c\n"), "line 1, column 8: expected a key or the end of the mapping; check the indentation");
   EXPECT_EQ(yaml("a: 1\n b: 2\n"),
-            "line 2, column 3: \":\" where no mapping may begin; quote the text, or check the indentation");
+            "line 2, column 3: \":\" cannot start a mapping here; quote the text, or check the indentation");
   EXPECT_EQ(yaml("a:\n    b: 1\n  c: 2\n"),
-            "line 3, column 3: expected a key of the mapping, or its end; check the indentation");
+            "line 3, column 3: expected a key or the end of the mapping; check the indentation");
   EXPECT_EQ(yaml("a: !!str\n  - x\nb\n"), "line 3, column 1: expected \":\" after the key");
   EXPECT_EQ(yaml("%YAML 1.2\na: 1\n"), "line 2, column 1: expected \"---\" after the directive");
   EXPECT_EQ(yaml("%YAML 2.0\n---\na: 1\n"), "line 1, column 1: YAML major version too large");
@@ -162,12 +162,12 @@ TEST(CheckYaml, ReportsThePositionOfAnError) {
 
 TEST(CheckYaml, RejectsMissingParts) {
   EXPECT_EQ(yaml("a: 1\nb\n"), "line 2, column 1: expected \":\" after the key");
-  EXPECT_EQ(yaml("a: 1\n[b]\n"), "line 2, column 1: expected a key of the mapping, or its end; check the indentation");
+  EXPECT_EQ(yaml("a: 1\n[b]\n"), "line 2, column 1: expected a key or the end of the mapping; check the indentation");
   EXPECT_EQ(yaml("[a,,b]"), "line 1, column 4: nothing before the comma");
   EXPECT_EQ(yaml("[,]"), "line 1, column 2: nothing before the comma");
   EXPECT_EQ(yaml("{a: 1,,}"), "line 1, column 7: nothing before the comma");
   EXPECT_EQ(yaml("a: \"b\n\"c\": \"d\n"),
-            "line 2, column 2: expected a key of the mapping, or its end; check the indentation");
+            "line 2, column 2: expected a key or the end of the mapping; check the indentation");
   EXPECT_EQ(yaml("a: &x !t # comment\n  'b\n"), "line 2, column 3: quotation mark is not closed");
 }
 
@@ -183,7 +183,7 @@ TEST(CheckYaml, RejectsControlCharacters) {
   EXPECT_EQ(yaml("a: é\u0085\u00A0\uFFFD\n"), "accepted");
   for (const std::string_view character : {"\xC2\x81", "\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {
     EXPECT_EQ(yaml("a: é" + std::string(character) + "\n"),
-              "line 1, column 5: character that YAML forbids; remove it, or escape it in double quotation marks");
+              "line 1, column 5: YAML does not allow this character; remove it, or escape it in double quotes");
   }
 }
 

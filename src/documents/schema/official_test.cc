@@ -17,7 +17,7 @@ namespace json = boost::json;
 // Errors of refused schemas: external references, and unsupported patterns and keywords.
 bool may_be_refused(const std::string& message) {
   for (const char* const reason :
-       {"Nothing is fetched", "is not supported", "are not supported", "known are the drafts"}) {
+       {"Nothing is fetched", "is not supported", "are not supported", "the supported drafts are"}) {
     if (message.contains(reason)) return true;
   }
   return false;

@@ -21,7 +21,7 @@ TEST(Schema, StopsAfterALimitOfSteps) {
     schema +=
         fmt::format(R"("s{0}": {{"allOf": [{{"$ref": "#/$defs/s{1}"}}, {{"$ref": "#/$defs/s{1}"}}]}}, )", i, i + 1);
   schema += R"("s40": {"type": "object"}}})";
-  EXPECT_THAT(problems(schema, "a: 1\n"), ElementsAre(HasSubstr("takes too long to be checked")));
+  EXPECT_THAT(problems(schema, "a: 1\n"), ElementsAre(HasSubstr("takes too long to check")));
 }
 
 TEST(Schema, HasOneBudgetForAllSchemasOfAConfig) {
@@ -35,7 +35,7 @@ TEST(Schema, HasOneBudgetForAllSchemasOfAConfig) {
   EXPECT_TRUE(Schema::check_all(one, Format::json, "{}", true, for_one).empty());
   const auto found = Schema::check_all(many, Format::json, "{}", true, for_many);
   ASSERT_EQ(found.size(), 1u);
-  EXPECT_THAT(found[0].message, HasSubstr("takes too long to be checked"));
+  EXPECT_THAT(found[0].message, HasSubstr("takes too long to check"));
 }
 
 // Comparing a long unknown key with all known ones would take minutes.
@@ -61,7 +61,7 @@ TEST(Schema, DescribesProblemsInLimitedTime) {
   EXPECT_EQ(problems(kTexts, content, Format::json).size(), 100);
   constexpr std::string_view kEither = R"({"additionalProperties": {"$ref": "#"},
       "items": {"anyOf": [{"type": "string"}, {"type": "integer"}]}})";
-  EXPECT_THAT(problems(kEither, content, Format::json), ElementsAre(HasSubstr("takes too long to be checked")));
+  EXPECT_THAT(problems(kEither, content, Format::json), ElementsAre(HasSubstr("takes too long to check")));
   EXPECT_THAT(problems(kEither, R"({"a": [1, "b"]})", Format::json), IsEmpty());
 }
 

@@ -44,7 +44,7 @@ TEST(Schema, ReportsEachProblemWithPositionAndRequirement) {
               ElementsAre("2:9: server.port must be an integer, not \"eighty\"",
                           "3:14: server.hosts[1] must match the pattern ^[a-z]+$, not \"B1\"",
                           "4:8: server.tls must be true or false, not 1",
-                          "5:3: server.prot is not known; did you mean \"port\"?"));
+                          "5:3: server.prot is not a known key; did you mean \"port\"?"));
   EXPECT_THAT(
       problems(kServer, "server:\n  port: 0\n  hosts: []\n"),
       ElementsAre("2:9: server.port must be at least 1, not 0", "3:3: server.hosts must have at least 1 item, not 0"));
@@ -198,9 +198,9 @@ TEST(Schema, RejectsInvalidSchemas) {
   EXPECT_THAT(refusal(R"({"properties": {"a": {"type": "int"}}})"),
               HasSubstr("at /properties/a: type must be null, boolean"));
   EXPECT_EQ(refusal(R"({"required": true})"), "required must be a list of names");
-  EXPECT_EQ(refusal("[]"), "a schema is an object, true or false");
+  EXPECT_EQ(refusal("[]"), "a schema must be an object, true or false");
   EXPECT_THAT(refusal(R"({"$schema": "http://json-schema.org/draft-03/schema#"})"),
-              HasSubstr("known are the drafts 4, 6, 7"));
+              HasSubstr("the supported drafts are 4, 6, 7"));
   EXPECT_EQ(refusal(R"({"unevaluatedProperties": false})"),
             "unevaluatedProperties is not supported; use additionalProperties");
   EXPECT_THAT(refusal(R"x({"pattern": "^(?!x)"})x"),
@@ -210,14 +210,14 @@ TEST(Schema, RejectsInvalidSchemas) {
 // --- hostile schemas and documents ---
 
 TEST(Schema, RejectsInfiniteRecursion) {
-  EXPECT_THAT(refusal(R"({"$ref": "#"})"), HasSubstr("has no end"));
+  EXPECT_THAT(refusal(R"({"$ref": "#"})"), HasSubstr("never terminates"));
   EXPECT_THAT(refusal(R"({"$defs": {"a": {"allOf": [{"$ref": "#/$defs/b"}]}, "b": {"not": {"$ref": "#/$defs/a"}}},
                           "properties": {"x": {"$ref": "#/$defs/a"}}})"),
-              HasSubstr("has no end"));
+              HasSubstr("never terminates"));
   std::string chain = R"({"$ref": "#/$defs/s0", "$defs": {)";
   for (int i = 0; i < 4000; ++i)
     chain += fmt::format(R"("s{}": {{"$ref": "#/$defs/s{}"}}, )", i, i + 1);
-  EXPECT_THAT(refusal(chain + R"("s4000": {}}})"), HasSubstr("has no end"));
+  EXPECT_THAT(refusal(chain + R"("s4000": {}}})"), HasSubstr("never terminates"));
 }
 
 TEST(Schema, MatchesPatternsInLinearTime) {

@@ -117,7 +117,7 @@ TEST_F(DryRun, RejectsTheIdempotencyKeyOfAnotherRequest) {
     const auto checked = attempt(call);
     ASSERT_FALSE(checked);
     EXPECT_EQ(checked.error().code, Code::invalid_argument);
-    EXPECT_THAT(checked.error().message, HasSubstr("was used before, for another request"));
+    EXPECT_THAT(checked.error().message, HasSubstr("was already used for a different request"));
   }
 }
 

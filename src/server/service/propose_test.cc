@@ -54,7 +54,7 @@ TEST(NeedsVersion, RefusesAFeatureOfTheNextReleaseUntilTheGroupHasRaisedItsVersi
   const auto refused = needs_version(node.context(), state::kTestVersion, "time travel");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
-  EXPECT_THAT(refused.error().message, HasSubstr("older version, which does not know time travel"));
+  EXPECT_THAT(refused.error().message, HasSubstr("older version, which does not support time travel"));
 
   log::Command raise;
   raise.mutable_raise_version()->set_version(state::kTestVersion);

@@ -74,7 +74,7 @@ TEST_F(LoginTest, ReturnsTheSameErrorForWrongPasswordsAndUnknownOrDisabledUsers)
   for (const auto* result : {&wrong, &unknown, &disabled, &empty}) {
     ASSERT_FALSE(*result);
     EXPECT_EQ(result->error().code, Code::unauthenticated);
-    EXPECT_EQ(result->error().message, "the user name or the password is wrong");
+    EXPECT_EQ(result->error().message, "incorrect user name or password");
   }
 }
 

@@ -318,7 +318,7 @@ TEST_F(EnvironmentsTest, ShowsAuditRecordsOfAPlaceToItsAdministrators) {
   const Call publisher = user("bob", {.role = Role::publisher, .scope = {.application = "shop"}});
   EXPECT_EQ(ask(publisher, "dev/shop").value().value.items.size(), 1u);
   EXPECT_EQ(ask(publisher, "dev/shop2").error().code, Code::permission_denied);
-  EXPECT_THAT(ask(publisher, "").error().message, testing::HasSubstr("give target as"));
+  EXPECT_THAT(ask(publisher, "").error().message, testing::HasSubstr("set target to"));
   EXPECT_EQ(ask(user("dora", {.role = Role::developer, .scope = {}}), "dev/shop").error().code,
             Code::permission_denied);
 }

@@ -59,8 +59,8 @@ TEST_F(StoredRefusals, HaveReasonAndValuesButNoSentence) {
   const Error again = refusal_of(run(refused));
   EXPECT_TRUE(again.is<errors::ConfigExists>());
   EXPECT_EQ(again.values.at("key").as_string(), kKey);
-  EXPECT_THAT(again.message, HasSubstr("exists already"));
-  EXPECT_THAT(first.SerializeAsString(), testing::Not(HasSubstr("exists already")));
+  EXPECT_THAT(again.message, HasSubstr("already exists"));
+  EXPECT_THAT(first.SerializeAsString(), testing::Not(HasSubstr("already exists")));
 }
 
 TEST_F(StoredRefusals, WithOtherMessagesAreTheSameState) {

@@ -149,7 +149,7 @@ TEST_F(ChangeRequests, RequireAccessToSecretContentForAnApproval) {
   done(open);
   const log::Outcome refused = run(review("zhang", "approve"));
   EXPECT_THAT(refused, IsRefused(Code::permission_denied));
-  EXPECT_THAT(message_of(refused), HasSubstr("permission reveal"));
+  EXPECT_THAT(message_of(refused), HasSubstr("reveal permission"));
   EXPECT_THAT(message_of(run(publish("li"))), HasSubstr("permission reveal"));
   done(review("admin", "approve"));
   done(publish("li"));

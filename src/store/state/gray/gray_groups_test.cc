@@ -125,7 +125,7 @@ TEST_F(GrayGroups, TakeNoStepAfterTheirRequestGotOtherContents) {
   done(ask_for(0));
   done(publish_both_gray(20, {.shares = {10'000}, .every = kEvery}));
   done(put("li", "a: 3\n", 1));
-  EXPECT_THAT(message_of(run(step(kKey))), HasSubstr("earlier contents"));
+  EXPECT_THAT(message_of(run(step(kKey))), HasSubstr("outdated content"));
 }
 
 TEST_F(GrayGroups, AreAbandonedTogether) {

@@ -169,7 +169,7 @@ TEST_F(RestoreTest, IsRefusedIfClientsMayHaveSeenChangesThatAreNotGiven) {
   const auto refused = restore_state(backup, {.seen = Seen::since, .since = outdated, .replaced = replaced});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::conflict);
-  EXPECT_THAT(refused.error().message, HasSubstr("have changed since the comparison"));
+  EXPECT_THAT(refused.error().message, HasSubstr("has changed since the comparison"));
   const auto moved = restore_state(backup, {.seen = Seen::nothing_newer, .replaced = replaced});
   ASSERT_FALSE(moved);
   EXPECT_THAT(moved.error().message, HasSubstr("without --nothing-newer"));

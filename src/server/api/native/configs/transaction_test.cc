@@ -58,11 +58,11 @@ TEST(Transaction, ChangesNothingIfOneChangeIsInvalid) {
       {R"({"key": "dev/shop/default/a.yaml", "content": "a: [\n"})", 400, "a.yaml"},
       {R"({"key": "dev/shop/default/a.yaml", "content": ""})", 400, "empty"},
       {R"({"key": "dev/shop/default/new.txt", "content": "y"})", 400,
-       "configs[1]: dev/shop/default/new.txt is there twice"},
-      {R"({"key": "dev/shop/default/a.yaml"})", 400, "give one of"},
+       "configs[1]: dev/shop/default/new.txt appears twice"},
+      {R"({"key": "dev/shop/default/a.yaml"})", 400, "specify one of"},
       {R"({"key": "dev/shop/default/a.yaml", "content": "a: 3\n", "if_match": "x"})", 400, "must be a revision"},
       {R"({"key": "dev/shop/default/a.yaml", "content": "a: 3\n", "comment": "x"})", 400,
-       "\\\"comment\\\" is not known"},
+       "unknown member \\\"comment\\\""},
       {R"({"key": "nowhere/shop/default/a.yaml", "content": "a: 3\n"})", 404, "nowhere"},
   };
   for (const Case& each : cases) {
