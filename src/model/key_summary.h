@@ -13,6 +13,7 @@ struct SummarizedKey {
   std::string key;
   std::optional<std::string> before{}, after{};  // nullopt if the key does not exist
   std::uint32_t configs = 0;
+  std::string config{};  // its address, if there is only one
 };
 
 struct KeySummary {

@@ -69,7 +69,7 @@ def test_summary_groups_the_keys_of_all_configs_also_after_the_publish(admin, ma
     summary = {
         "keys": [
             {"key": "redis.timeout", "before": "200", "after": "500", "configs": 3},
-            {"key": "a", "before": "1", "configs": 1},
+            {"key": "a", "before": "1", "configs": 1, "config": guarded},
         ],
         "more_keys": 0,
         "other_configs": 1,

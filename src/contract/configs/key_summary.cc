@@ -9,7 +9,8 @@ Record describe(Of<SummarizedKey> of) {
                  .description = "The same change of a key in one or more configs. Texts are cut after 200 bytes"},
                 member<&T::key>("key"), member<&T::before>("before", "Absent: the key is new"),
                 member<&T::after>("after", "Absent: the key is removed"),
-                member<&T::configs>("configs", "The number of configs with this change"));
+                member<&T::configs>("configs", "The number of configs with this change"),
+                member<&T::config>("config", "The address of the config, if only one has this change").if_set());
 }
 
 Record describe(Of<KeySummary> of) {

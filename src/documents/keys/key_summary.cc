@@ -23,7 +23,8 @@ std::size_t bytes_of_changes(const std::vector<ChangedKey>& changes) {
 
 }  // namespace
 
-void KeySummarizer::add(Format old_format, std::string_view before, Format new_format, std::string_view after) {
+void KeySummarizer::add(std::string_view address, Format old_format, std::string_view before, Format new_format,
+                        std::string_view after) {
   const std::uint64_t limit = bytes_ > kMaxSummarizedBytes ? 0 : kLargestSummarized;
   const std::uint64_t old_cost = parsing_cost(old_format, before, limit),
                       new_cost = parsing_cost(new_format, after, limit);
@@ -37,19 +38,23 @@ void KeySummarizer::add(Format old_format, std::string_view before, Format new_f
     add_other();
     return;
   }
-  for (ChangedKey& each : changes)
-    ++configs_[Change(std::move(each.key), std::move(each.before), std::move(each.after))];
+  for (ChangedKey& each : changes) {
+    Configs& configs = configs_[Change(std::move(each.key), std::move(each.before), std::move(each.after))];
+    ++configs.count;
+    configs.last = addresses_.size();
+  }
+  addresses_.emplace_back(address);
 }
 
 KeySummary KeySummarizer::result(std::size_t max_keys) const {
-  using Counted = std::pair<const Change, std::uint32_t>;
+  using Counted = std::pair<const Change, Configs>;
   std::vector<const Counted*> all;
   all.reserve(configs_.size());
   for (const Counted& each : configs_)
     all.push_back(&each);
   const auto weight = [](const Counted* each) {
     const auto& [key, before, after] = each->first;
-    return std::pair(each->second, before.has_value() && after.has_value());
+    return std::pair(each->second.count, before.has_value() && after.has_value());
   };
   std::ranges::sort(all, [&](const Counted* a, const Counted* b) {
     return weight(a) != weight(b) ? weight(a) > weight(b) : a->first < b->first;
@@ -60,7 +65,8 @@ KeySummary KeySummarizer::result(std::size_t max_keys) const {
   for (const Counted* const each : all) {
     const auto& [key, before, after] = each->first;
     SummarizedKey shown{
-        .key = printable(key, kLongestSummaryText), .before = before, .after = after, .configs = each->second};
+        .key = printable(key, kLongestSummaryText), .before = before, .after = after, .configs = each->second.count};
+    if (shown.configs == 1) shown.config = addresses_[each->second.last];
     shorten_values(shown.before, shown.after, kLongestSummaryText);
     summary.keys.push_back(std::move(shown));
   }

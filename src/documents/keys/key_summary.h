@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 #include "model/key_summary.h"
 #include "model/types.h"
@@ -19,7 +20,8 @@ class KeySummarizer {
  public:
   // The change of one config; "" for a content that does not exist. It counts as another config if it has the same
   // keys and values, or is too large. requires: both contents pass check_format()
-  void add(Format old_format, std::string_view before, Format new_format, std::string_view after);
+  void add(std::string_view address, Format old_format, std::string_view before, Format new_format,
+           std::string_view after);
   // A config whose contents are secret or unknown.
   void add_other() { ++other_configs_; }
 
@@ -28,7 +30,13 @@ class KeySummarizer {
  private:
   using Change = std::tuple<std::string, std::optional<std::string>, std::optional<std::string>>;  // key, before, after
 
-  std::map<Change, std::uint32_t> configs_;
+  struct Configs {
+    std::uint32_t count = 0;
+    std::size_t last = 0;  // index in addresses_
+  };
+
+  std::vector<std::string> addresses_;
+  std::map<Change, Configs> configs_;
   std::uint32_t other_configs_ = 0;
   std::size_t bytes_ = 0;  // of compared contents and of changes, which aliases can make larger than their content
 };

@@ -17,22 +17,32 @@ std::vector<std::string> summary_lines(const KeySummary& summary) {
 
 TEST(KeySummary, GroupsEqualChangesOfAllFormats) {
   KeySummarizer summarizer;
-  summarizer.add(Format::yaml, "redis: {timeout: 200}\n", Format::yaml, "redis: {timeout: 500}\n");
-  summarizer.add(Format::properties, "redis.timeout=200\n", Format::properties, "redis.timeout=500\n");
-  summarizer.add(Format::properties, "redis.timeout=300\n", Format::properties, "redis.timeout=500\n");
-  summarizer.add(Format::text, "", Format::json, R"({"added": 1})");
-  summarizer.add(Format::json, R"({"deleted": 2})", Format::text, "");
+  summarizer.add("a", Format::yaml, "redis: {timeout: 200}\n", Format::yaml, "redis: {timeout: 500}\n");
+  summarizer.add("b", Format::properties, "redis.timeout=200\n", Format::properties, "redis.timeout=500\n");
+  summarizer.add("c", Format::properties, "redis.timeout=300\n", Format::properties, "redis.timeout=500\n");
+  summarizer.add("d", Format::text, "", Format::json, R"({"added": 1})");
+  summarizer.add("e", Format::json, R"({"deleted": 2})", Format::text, "");
   EXPECT_THAT(
       summary_lines(summarizer.result(10)),
       testing::ElementsAre("redis.timeout 200 500 2", "redis.timeout 300 500 1", "added - 1 1", "deleted 2 - 1"));
   EXPECT_EQ(summarizer.result(1).more_keys, 3u);
 }
 
+TEST(KeySummary, NamesTheConfigOfAChangeThatOnlyOneHas) {
+  KeySummarizer summarizer;
+  summarizer.add("first", Format::yaml, "a: 1\n", Format::yaml, "a: 2\n");
+  summarizer.add("second", Format::yaml, "a: 1\n", Format::yaml, "a: 2\nb: 3\n");
+  const KeySummary summary = summarizer.result(10);
+  ASSERT_EQ(summary.keys.size(), 2u);
+  EXPECT_EQ(summary.keys[0].config, "");
+  EXPECT_EQ(summary.keys[1].config, "second");
+}
+
 TEST(KeySummary, CountsTheConfigsThatItDoesNotDescribe) {
   KeySummarizer summarizer;
-  summarizer.add(Format::xml, "<a/>", Format::xml, "<a/>\n");
-  summarizer.add(Format::yaml, "a: 1\n", Format::yaml, "a: 1 # one\n");
-  summarizer.add(Format::yaml, "a: 1\n", Format::yaml, "a: " + std::string(300'000, 'x'));
+  summarizer.add("a", Format::xml, "<a/>", Format::xml, "<a/>\n");
+  summarizer.add("b", Format::yaml, "a: 1\n", Format::yaml, "a: 1 # one\n");
+  summarizer.add("c", Format::yaml, "a: 1\n", Format::yaml, "a: " + std::string(300'000, 'x'));
   summarizer.add_other();
   EXPECT_TRUE(summarizer.result(10).keys.empty());
   EXPECT_EQ(summarizer.result(10).other_configs, 4u);
@@ -41,7 +51,7 @@ TEST(KeySummary, CountsTheConfigsThatItDoesNotDescribe) {
 TEST(KeySummary, DoesNotGroupValuesThatOnlyBeginAlike) {
   KeySummarizer summarizer;
   for (const char last : {'1', '2'})
-    summarizer.add(Format::properties, "a=1\n", Format::properties, "a=" + std::string(300, 'x') + last);
+    summarizer.add("a", Format::properties, "a=1\n", Format::properties, "a=" + std::string(300, 'x') + last);
   const KeySummary summary = summarizer.result(10);
   ASSERT_EQ(summary.keys.size(), 2u);
   EXPECT_EQ(summary.keys[0].after, std::string(200, 'x') + "… (100 more changed bytes)");

@@ -350,7 +350,7 @@ KeySummary summary_of_open(const std::vector<contract::ShownConfig>& configs, co
     if (secret[i]) {
       summarizer.add_other();
     } else {
-      summarizer.add(config.published_format.value_or(Format::text), *config.published_content,
+      summarizer.add(config.key.to_string(), config.published_format.value_or(Format::text), *config.published_content,
                      config.format.value_or(Format::text), *config.content);
     }
   }
@@ -428,7 +428,7 @@ void put_published_changes(const Call& call, const HistorySource& source, const 
       config.masked = !reveals;
       if (config.masked) continue;
     } else {
-      summarizer.add(before->format, public_content(*before), after->format, public_content(*after));
+      summarizer.add(name, before->format, public_content(*before), after->format, public_content(*after));
     }
     config.diff = unified_diff(
         open_content(call, *before), open_content(call, *after),
