@@ -19,6 +19,20 @@ export default defineConfig(
           selector: "ObjectExpression:has(> Property[key.name='queryFn']):not(:has(> Property[key.name='meta']))",
           message: "Declare in `meta` which commits change this query: see src/api/dependencies.ts.",
         },
+        {
+          selector: "Literal[value=/^red($|\\.)|color-red-/], TemplateElement[value.raw=/color-red-/]",
+          message: 'Use "failure" if something has failed or is wrong, otherwise "caution": see src/app/theme.ts.',
+        },
+        {
+          selector:
+            "JSXOpeningElement:matches([name.name=/Button|ActionIcon/], [name.property.name='Item']) > JSXAttribute[name.name=/^c(olor)?$/] Literal[value='failure']",
+          message: 'An action is not a failure. Use "caution", or no color.',
+        },
+        {
+          selector:
+            "MemberExpression[property.name=/^toLocale(Date|Time)String$/], MemberExpression[object.callee.name='Date'][property.name='toLocaleString'], NewExpression[callee.property.name='DateTimeFormat']",
+          message: "Show times with src/components/Time.tsx.",
+        },
       ],
     },
   },

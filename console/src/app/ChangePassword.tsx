@@ -52,7 +52,7 @@ export default function ChangePassword({ close }: { close: () => void }) {
             required
           />
           {change.error && (
-            <Alert color="red" role="alert" py="xs">
+            <Alert color="failure" role="alert" py="xs">
               {messageOf(change.error)}
             </Alert>
           )}

@@ -38,6 +38,7 @@ import { logOut, renewSession, session, useUser } from "../api/session";
 import { useStore } from "../api/store";
 import { awaySince } from "../api/transport";
 import { useNavigation } from "../components/navigation";
+import { exactTime } from "../components/Time";
 import { language, languages, setLanguage, useTexts, type Language } from "../i18n";
 import { LoginAgain } from "../pages/login/LoginAgain";
 import { openPalette, Palette } from "../palette/Palette";
@@ -142,7 +143,7 @@ function Away() {
   if (!since) return null;
   return (
     <Alert color="yellow" icon={<IconCloudOff />} role="status" mb="md" py="xs">
-      {t("away", { time: since.toLocaleTimeString(language()) })}
+      {t("away", { time: exactTime(since) })}
     </Alert>
   );
 }

@@ -44,11 +44,11 @@ export const readableColors: CSSVariablesResolver = (theme) => {
   return {
     variables: {},
     light: Object.assign(
-      { ...grey("#5c636b"), "--mantine-color-error": "var(--mantine-color-red-text)" },
+      { ...grey("#5c636b"), "--mantine-color-error": "var(--mantine-color-failure-text)" },
       ...colors.map(({ light }) => light),
     ) as Record<string, string>,
     dark: Object.assign(
-      { ...grey("#a6a6a6"), "--mantine-color-error": "var(--mantine-color-red-text)" },
+      { ...grey("#a6a6a6"), "--mantine-color-error": "var(--mantine-color-failure-text)" },
       ...colors.map(({ dark }) => dark),
     ) as Record<string, string>,
   };

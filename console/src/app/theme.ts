@@ -3,6 +3,7 @@ import {
   Badge,
   Button,
   createTheme,
+  DEFAULT_THEME,
   defaultOptionsFilter,
   Menu,
   Modal,
@@ -33,11 +34,29 @@ const brand: MantineColorsTuple = [
   "#0b47a6",
 ];
 
-// System fonts: nothing is loaded. The Chinese ones are those of macOS, Windows and Linux.
+// Red means that something has failed or is wrong, and nothing else. ESLint allows it only under this name.
+const failure = DEFAULT_THEME.colors.red;
+
+// Worth a second look, such as an emergency or a deletion. Amber, because a dark orange passes for red.
+const caution: MantineColorsTuple = [
+  "#fff8e1",
+  "#ffefc2",
+  "#fbe19a",
+  "#f2cc60",
+  "#e3b341",
+  "#d4a72c",
+  "#bf8700",
+  "#9a6700",
+  "#7d5400",
+  "#634300",
+];
+
+// Installed fonts only: nothing is loaded. Inter comes before system-ui, which on Linux is often DejaVu Sans. The Chinese
+// fonts are those of macOS, Windows and Linux.
 const sans =
-  'system-ui, -apple-system, "Segoe UI", Roboto, "PingFang SC", "Microsoft YaHei", "Noto Sans CJK SC", "Noto Sans SC", sans-serif';
+  '-apple-system, BlinkMacSystemFont, "Segoe UI", Inter, "Inter Variable", system-ui, Roboto, "PingFang SC", "Microsoft YaHei", "Noto Sans CJK SC", "Noto Sans SC", sans-serif';
 const mono =
-  'ui-monospace, "SF Mono", "Cascadia Mono", Menlo, Consolas, "DejaVu Sans Mono", "Noto Sans Mono CJK SC", monospace';
+  'ui-monospace, "SF Mono", "Cascadia Mono", Menlo, "JetBrains Mono", Consolas, "DejaVu Sans Mono", "Noto Sans Mono CJK SC", monospace';
 
 // A list of options that `limit` cuts short ends with this text.
 const filterWith =
@@ -53,7 +72,7 @@ const filterWith =
 export const themeWith = (close: string, moreOptions: string) => {
   const filter = filterWith(moreOptions);
   return createTheme({
-    colors: { brand },
+    colors: { brand, failure, caution },
     primaryColor: "brand",
     primaryShade: { light: 7, dark: 4 },
     defaultRadius: "md",
@@ -69,6 +88,7 @@ export const themeWith = (close: string, moreOptions: string) => {
       Button: Button.extend({ defaultProps: { size: "sm" } }),
       ActionIcon: ActionIcon.extend({ defaultProps: { variant: "subtle", color: "gray" } }),
       Badge: Badge.extend({ defaultProps: { variant: "light", tt: "none", fw: 500 } }),
+      InputWrapper: { styles: { required: { color: "var(--mantine-color-dimmed)" } } },
       TextInput: TextInput.extend({ defaultProps: { size: "sm" } }),
       PasswordInput: PasswordInput.extend({ defaultProps: { size: "sm" } }),
       // Enter takes the first that matches what was typed.

@@ -39,7 +39,7 @@ export function ConfirmPopover({ opened, close, question, action, act, isBusy, c
             {t("cancel")}
           </Button>
           {action && (
-            <Button size="xs" color="red" loading={isBusy} onClick={act}>
+            <Button size="xs" loading={isBusy} onClick={act}>
               {action}
             </Button>
           )}

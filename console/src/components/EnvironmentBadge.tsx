@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 
 import { environmentsQuery } from "../api/rights";
 import { useTexts } from "../i18n";
+import { environmentColor } from "./environmentColor";
 import { texts } from "./texts";
 
 // Production looks different everywhere: its badge is filled.
@@ -14,7 +15,7 @@ export function EnvironmentBadge({ name, size = "md" }: { name: string; size?: "
       flex="none"
       size={size}
       variant={environment?.production ? "filled" : "light"}
-      color={environment?.color || "gray"}
+      color={environmentColor(environment?.color)}
     >
       {name}
     </Badge>

@@ -9,7 +9,7 @@ import { texts } from "./texts";
 export function Failure({ error, retry, mb }: { error: unknown; retry?: () => void; mb?: string }) {
   const t = useTexts(texts);
   return (
-    <Alert color="red" role="alert" icon={<IconAlertTriangle />} title={t("failed")} mb={mb}>
+    <Alert color="failure" role="alert" icon={<IconAlertTriangle />} title={t("failed")} mb={mb}>
       <Text size="sm">{messageOf(error)}</Text>
       {error instanceof ApiError && error.requestId && (
         <Text size="xs" mt={4} className="mono">

@@ -129,7 +129,7 @@ function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[]
             </Badge>
           )}
           {one.behind && (
-            <Badge size="sm" color="orange">
+            <Badge size="sm" color="caution">
               {t("outdated")}
             </Badge>
           )}
@@ -226,7 +226,7 @@ function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[]
 function Refusal({ state, refusal }: Instance) {
   const t = useTexts(texts);
   return (
-    <Text size="sm" c={state === "refused" ? "red" : "dimmed"} style={{ overflowWrap: "anywhere" }}>
+    <Text size="sm" c={state === "refused" ? "failure" : "dimmed"} style={{ overflowWrap: "anywhere" }}>
       {state !== "refused" && `${t("refused_before")} `}
       <bdi className="mono">{refusal?.reason}</bdi> · <Time at={refusal?.time} />
     </Text>

@@ -27,5 +27,5 @@ export function useMissingNodes(nodes: readonly NodeId[] = [], isFilling = false
 export function MissingNodes({ nodes, isFilling }: { nodes: readonly NodeId[] | undefined; isFilling?: boolean }) {
   const sentence = useMissingNodes(nodes, isFilling);
   if (!sentence) return null;
-  return <Alert color="orange" icon={<IconAlertTriangle />} title={sentence} role="status" mb="md" />;
+  return <Alert color="caution" icon={<IconAlertTriangle />} title={sentence} role="status" mb="md" />;
 }

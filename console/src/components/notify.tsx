@@ -40,7 +40,7 @@ export function notifyWarning(message: string) {
 
 export function notifyFailed(error: unknown) {
   notifications.show({
-    color: "red",
+    color: "failure",
     withBorder: true,
     autoClose: false,
     message: messageOf(error),

@@ -18,7 +18,7 @@ interface Line {
   note: string;
 }
 
-const colors: Record<Kind, string> = { new: "teal", changed: "orange", deleted: "red", equal: "gray" };
+const colors: Record<Kind, string> = { new: "teal", changed: "blue", deleted: "caution", equal: "gray" };
 const kinds = Object.keys(colors) as Kind[];
 const shownAtMost = 500;
 

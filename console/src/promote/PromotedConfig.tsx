@@ -12,12 +12,19 @@ import { texts } from "./texts";
 
 type Promoted = Schemas["PromotedConfig"];
 
-const colors = { new: "teal", keys: "orange", text: "orange", unchanged: "gray", hidden: "grape", target_only: "gray" };
+const colors = {
+  new: "teal",
+  keys: "caution",
+  text: "caution",
+  unchanged: "gray",
+  hidden: "grape",
+  target_only: "gray",
+};
 
 function ChangedInTarget({ change, to }: { change: NonNullable<Promoted["changed_in_target"]>; to: string }) {
   const t = useTexts(texts);
   return (
-    <Text size="xs" c="var(--danger-text)">
+    <Text size="xs" c="caution">
       {t(change.emergency ? "changed_in_emergency" : "changed_later", { author: change.author, to })} ·{" "}
       <Time at={change.time} />
     </Text>
@@ -120,12 +127,12 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
         </details>
       )}
       {config.draft && config.draft.author !== user && config.result !== "unchanged" && (
-        <Text size="sm" c="orange" mt={4}>
+        <Text size="sm" c="caution" mt={4}>
           {t("others_draft", { author: config.draft.author })}
         </Text>
       )}
       {config.problem && (
-        <Text size="sm" c="red" mt={4}>
+        <Text size="sm" c="failure" mt={4}>
           {messageOf(config.problem)}
         </Text>
       )}

@@ -51,7 +51,7 @@ export function Changes({ preview: { configs, config_count } }: { preview: Previ
           {groupsOf(configs).map((group) => (
             <Paper key={group[0]?.name} withBorder p="xs">
               <KeyChanges configs={group} />
-              {group[0]?.changed_since && <Badge color="orange">{t("changed_since")}</Badge>}
+              {group[0]?.changed_since && <Badge color="caution">{t("changed_since")}</Badge>}
               <Names configs={group} />
             </Paper>
           ))}

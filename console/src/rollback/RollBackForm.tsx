@@ -118,13 +118,13 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
     <Stack component="form" gap="sm" onSubmit={submit}>
       <Changes preview={preview} />
       {isChangedAgain && (
-        <Alert color="orange" py="xs">
+        <Alert color="caution" py="xs">
           {t("has_later")}
           <Checkbox mt={6} label={t("force")} checked={force} onChange={() => setForce(!force)} />
         </Alert>
       )}
       {deleted > 0 && (
-        <Alert color="red" py="xs">
+        <Alert color="caution" py="xs">
           {t("deletes", { count: deleted })}
         </Alert>
       )}
@@ -140,12 +140,12 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
         </Alert>
       )}
       {refusal && !isExplained(refusal) && refusal.code !== "conflict" && (
-        <Alert color="red" py="xs">
+        <Alert color="failure" py="xs">
           {messageOf(refusal)}
         </Alert>
       )}
       {notes.length > 0 && (
-        <Alert color={way === "emergency" ? "red" : "blue"} py="xs">
+        <Alert color={way === "emergency" ? "caution" : "blue"} py="xs">
           {notes.map((note, index) => (
             <div key={index}>{note}</div>
           ))}
@@ -178,7 +178,7 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
           </Button>
           <Button
             type="submit"
-            color={way === "emergency" ? "red" : undefined}
+            color={way === "emergency" ? "caution" : undefined}
             loading={act.isPending}
             disabled={!isReady}
           >

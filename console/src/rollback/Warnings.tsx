@@ -27,7 +27,7 @@ export function Warnings({ preview, keep, setKeep }: Props) {
   return (
     <>
       {(keep || preview?.old_passwords) && (
-        <Alert color="orange" title={t(keep ? "passwords_stay" : "old_passwords")} py="xs">
+        <Alert color="caution" title={t(keep ? "passwords_stay" : "old_passwords")} py="xs">
           {preview?.old_passwords && <Messages messages={preview.old_passwords} />}
           <Checkbox mt={6} label={t("keep_passwords")} checked={keep} onChange={() => setKeep(!keep)} />
         </Alert>

@@ -77,7 +77,7 @@ export function Picture({ gray }: { gray: Gray }) {
     <Stack gap="sm" mt="md">
       <StepBar gray={gray} />
       {gray.problem && (
-        <Alert color="orange" py="xs" icon={<IconAlertTriangle />} title={t(gray.held ? "decide" : "waits")}>
+        <Alert color="caution" py="xs" icon={<IconAlertTriangle />} title={t(gray.held ? "decide" : "waits")}>
           <span className={classes.problem} lang="en">
             {gray.problem}
           </span>

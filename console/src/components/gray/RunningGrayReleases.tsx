@@ -43,7 +43,7 @@ function Row({ gray }: { gray: GrayGroup }) {
           </Badge>
         )}
         {(gray.held || gray.problem) && (
-          <Badge size="sm" color="orange">
+          <Badge size="sm" color="caution">
             {t(gray.held ? "held" : "waits")}
           </Badge>
         )}

@@ -17,7 +17,8 @@ import { DataTable, type Column } from "../../components/DataTable";
 import { Failure } from "../../components/Failure";
 import { notifyFailed } from "../../components/notify";
 import { Page as Frame } from "../../components/Page";
-import { language, useTexts } from "../../i18n";
+import { exactTime } from "../../components/Time";
+import { useTexts } from "../../i18n";
 import { actionName, actionTexts, outcomeName, outcomeTexts } from "./actions";
 import classes from "./Audit.module.css";
 import { Details } from "./Details";
@@ -29,15 +30,6 @@ import { texts } from "./texts";
 
 const route = getRouteApi("/audit");
 
-const shortTime = (time: string) =>
-  new Date(time).toLocaleString(language(), {
-    month: "short",
-    day: "numeric",
-    hour: "2-digit",
-    minute: "2-digit",
-    hourCycle: "h23",
-  });
-
 function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): Column<AuditRecord>[] {
   const t = useTexts(texts);
   const tAction = useTexts(actionTexts);
@@ -46,8 +38,10 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
     {
       id: "time",
       title: t("time"),
-      width: 140,
+      width: "min(244px, 38vw)",
+      wrap: true,
       cell: (record) => {
+        const time = exactTime(new Date(record.time));
         const isOpen = opened.has(record.id);
         const Icon = isOpen ? IconChevronDown : IconChevronRight;
         const name = t("details", { action: actionName(tAction, record.action), actor: record.actor });
@@ -55,11 +49,11 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
           <UnstyledButton
             className={classes.open}
             aria-expanded={isOpen}
-            aria-label={`${shortTime(record.time)}, ${name}`}
+            aria-label={`${time}, ${name}`}
             onClick={() => open(record)}
           >
-            <Icon size={14} />
-            {shortTime(record.time)}
+            <Icon size={14} style={{ flex: "none" }} />
+            {time}
           </UnstyledButton>
         );
       },
@@ -89,7 +83,7 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
           {whyOf(record) && (
             <Text size="sm" c="dimmed" truncate title={whyOf(record)}>
               {isEmergency(record) && (
-                <Badge component="span" color="red" mr={6}>
+                <Badge component="span" color="caution" mr={6}>
                   {t("emergency")}
                 </Badge>
               )}
@@ -111,7 +105,7 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
           </Text>
         ) : (
           <Group gap={6} wrap="nowrap">
-            <Badge color="red">{outcomeName(tOutcome, record.outcome)}</Badge>
+            <Badge color="failure">{outcomeName(tOutcome, record.outcome)}</Badge>
             {record.count && <span title={t("attempts", { count: record.count })}>× {record.count}</span>}
           </Group>
         ),

@@ -64,7 +64,7 @@ export function Actions({ request, rights, edit }: Props) {
                 </ActionIcon>
               </Menu.Target>
               <Menu.Dropdown>
-                <Menu.Item c="var(--danger-text)" leftSection={<IconTrash size={15} />} onClick={() => setAsked(true)}>
+                <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setAsked(true)}>
                   {t("withdraw")}
                 </Menu.Item>
               </Menu.Dropdown>

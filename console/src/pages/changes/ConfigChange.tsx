@@ -71,7 +71,7 @@ function ApprovalsOfConfig({ request, config }: Pick<Props, "request" | "config"
   const hasParts = Boolean(request.other_configs) || applicationsOf(request).length > 1;
   if (request.status !== "open" || !hasParts || needed === 0) return null;
   return (
-    <Badge color={approvals.length >= needed ? "teal" : "orange"} title={approvals.join(", ")}>
+    <Badge color={approvals.length >= needed ? "teal" : "caution"} title={approvals.join(", ")}>
       {t("approved", { given: approvals.length, needed })}
     </Badge>
   );
@@ -89,7 +89,7 @@ function OtherChanges({ config }: Pick<Props, "config">) {
   return (
     <>
       {notes.map((note) => (
-        <Alert key={note} color="orange" py="xs" mb={6}>
+        <Alert key={note} color="caution" py="xs" mb={6}>
           {note}
         </Alert>
       ))}
@@ -169,12 +169,12 @@ export function ConfigChange({ request, config, onShown }: Props & { onShown: ()
           <ApplicationName name={key.app} /> / {key.cluster !== "default" && `${key.cluster} / `}
           <ConfigLink to={key} />
         </Text>
-        {config.delete && <Badge color="red">{t("deletes")}</Badge>}
+        {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
         {!config.delete && config.base_version === 0 && <Badge color="teal">{t("is_new")}</Badge>}
         {config.format && config.base_version === 0 && (
           <Badge color="gray">{t("new_format", { after: config.format })}</Badge>
         )}
-        {config.outdated && <Badge color="orange">{t("outdated")}</Badge>}
+        {config.outdated && <Badge color="caution">{t("outdated")}</Badge>}
         <ApprovalsOfConfig request={request} config={config} />
       </Group>
       <OtherChanges config={config} />

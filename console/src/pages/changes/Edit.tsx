@@ -95,7 +95,7 @@ export function Edit({ request, close }: { request: OpenedRequest; close: () => 
             <Text size="sm" fw={600} className="mono">
               {config.key}
             </Text>
-            {config.delete && <Badge color="red">{t("deletes")}</Badge>}
+            {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
           </Group>
           {joined > 0 && (
             <Alert color="yellow" py="xs" mb="xs">

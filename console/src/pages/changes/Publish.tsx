@@ -133,7 +133,7 @@ export function Publish({ request, mayEmergency, close }: Props) {
             </Button>
             <Button
               type="submit"
-              color={isEmergency ? "red" : undefined}
+              color={isEmergency ? "caution" : undefined}
               loading={publish.isPending}
               disabled={isBlocked && !isEmergency}
             >

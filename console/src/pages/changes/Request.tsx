@@ -105,7 +105,7 @@ function Opened({ request }: { request: OpenedRequest }) {
             </Text>
           )}
           {sentBack && (
-            <Alert color="orange" py="xs" role="status" title={t("sent_back_by", { name: sentBack.user })}>
+            <Alert color="caution" py="xs" role="status" title={t("sent_back_by", { name: sentBack.user })}>
               <Said event={sentBack} />
             </Alert>
           )}

@@ -24,7 +24,7 @@ export function RequestGray({ request }: { request: OpenedRequest }) {
     const last = request.events.filter(({ what }) => what.startsWith("gray")).at(-1);
     if (isClosed(request) || last?.what !== "gray_abandon" || last.revision !== request.revision) return null;
     return (
-      <Alert color="orange" py="xs" role="status">
+      <Alert color="caution" py="xs" role="status">
         {t("was_abandoned", { text: last.text ?? "" })}
       </Alert>
     );

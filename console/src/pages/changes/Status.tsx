@@ -4,7 +4,7 @@ import { approvalsGiven, type ChangeRequest } from "../../api/changeRequests";
 import { useTexts } from "../../i18n";
 import { texts } from "./texts";
 
-const colors = { open: "blue", sent_back: "orange", published: "teal", withdrawn: "gray" } as const;
+const colors = { open: "blue", sent_back: "caution", published: "teal", withdrawn: "gray" } as const;
 
 export function Status({ request: { status } }: { request: ChangeRequest }) {
   const t = useTexts(texts);
@@ -18,7 +18,7 @@ export function Approvals({ request }: { request: ChangeRequest }) {
   const given = approvalsGiven(request);
   return (
     <Badge
-      color={given >= needed ? "teal" : "orange"}
+      color={given >= needed ? "teal" : "caution"}
       title={approvals.length > 0 ? t("approved_by", { names: approvals.join(", ") }) : undefined}
     >
       {t("approved", { given, needed })}

@@ -72,8 +72,8 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
                     <ApplicationName name={app} /> / {cluster !== "default" && `${cluster} / `}
                     {name}
                   </Anchor>{" "}
-                  {config.delete && <Badge color="red">{t("deletes")}</Badge>}
-                  {count > 0 && <Badge color="orange">{t("unresolved", { count })}</Badge>}
+                  {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
+                  {count > 0 && <Badge color="caution">{t("unresolved", { count })}</Badge>}
                 </Box>
               );
             })}

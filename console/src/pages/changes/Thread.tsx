@@ -49,7 +49,7 @@ export function Thread({ request, first, isAtLine }: Props) {
         {(line || first.outdated || resolver) && (
           <Group gap="xs">
             {line && <Badge color="gray">{t("line", { line })}</Badge>}
-            {first.outdated && <Badge color="orange">{t("outdated")}</Badge>}
+            {first.outdated && <Badge color="caution">{t("outdated")}</Badge>}
             {resolver && <Badge color="teal">{t("resolved_by", { name: resolver })}</Badge>}
             {resolver && (
               <Button

@@ -129,7 +129,6 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
             <>
               <Menu.Divider />
               <Menu.Item
-                c="var(--danger-text)"
                 leftSection={<IconTrash size={15} />}
                 onClick={() => panels.setPanel({ name: "delete" })}
                 aria-label={`${t("delete")}: ${formatKey(configKey)}`}

@@ -71,7 +71,7 @@ export function DeletePanel({ configKey, newest, close }: Props) {
         />
         {error !== undefined && <Failure error={error} />}
         <Group justify="flex-end" mt="sm">
-          <Button type="submit" color={isBlocked ? undefined : "red"} autoFocus>
+          <Button type="submit" color={isBlocked ? undefined : "caution"} autoFocus>
             {isBlocked ? t("open_request") : t("delete_from", { env })}
           </Button>
         </Group>

@@ -4,6 +4,7 @@ import { Link } from "@tanstack/react-router";
 
 import { formatKey, inApplication, linkTo, type ConfigKey } from "../../api/keys";
 import { environmentsQuery, useMay } from "../../api/rights";
+import { environmentColor } from "../../components/environmentColor";
 import { FreezeMark } from "../../components/FreezeMark";
 import { useTexts } from "../../i18n";
 import { siblingsQuery } from "./data";
@@ -45,8 +46,8 @@ export function EnvironmentTabs({ configKey }: { configKey: ConfigKey }) {
               aria-current={formatKey(key) === formatKey(configKey) ? "page" : undefined}
               style={
                 {
-                  "--environment": `var(--mantine-color-${color || "gray"}-filled)`,
-                  "--environment-text": `var(--mantine-color-${color || "gray"}-light-color)`,
+                  "--environment": `var(--mantine-color-${environmentColor(color)}-filled)`,
+                  "--environment-text": `var(--mantine-color-${environmentColor(color)}-light-color)`,
                 } as object
               }
             >

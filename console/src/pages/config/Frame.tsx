@@ -33,7 +33,7 @@ function Facts({ configKey, newest }: { configKey: ConfigKey; newest: Release | 
         <Time at={newest.time} />
       </span>
       {newest.source && <Source source={newest.source} />}
-      {newest.emergency !== undefined && <Badge color="red">{t("was_emergency")}</Badge>}
+      {newest.emergency !== undefined && <Badge color="caution">{t("was_emergency")}</Badge>}
       {newest.rolled_back_from !== undefined && (
         <Badge color="gray">{t("was_rollback", { version: newest.rolled_back_from })}</Badge>
       )}

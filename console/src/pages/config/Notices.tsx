@@ -206,7 +206,7 @@ export function Notices({
       {newest && <Grays configKey={configKey} />}
       <Requests requests={requests} />
       {release && (
-        <Notice color="orange" at={release.time} actions={mayEdit && choices({ release })}>
+        <Notice color="caution" at={release.time} actions={mayEdit && choices({ release })}>
           {t(release.deleted ? "others_deletion" : "others_version", {
             author: release.author,
             version: release.version,

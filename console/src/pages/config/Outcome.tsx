@@ -35,7 +35,7 @@ function Failed({ change, failure }: { change: Change; failure: Schemas["ChangeF
   const refusing = (one: Instance): Instance[] => (one.refusal?.gray === name ? [{ ...one, state: "refused" }] : []);
   return (
     <Alert
-      color="red"
+      color="failure"
       icon={<IconAlertOctagon />}
       title={isStopped ? t("stopped", { name: name ?? "" }) : t("harms")}
       role="status"

@@ -122,7 +122,7 @@ export function PublishPanel({
   return (
     <PanelFrame title={action} close={close}>
       {notes.length > 0 && (
-        <Alert color={way === "emergency" ? "red" : "blue"} py="xs">
+        <Alert color={way === "emergency" ? "caution" : "blue"} py="xs">
           {notes.map((note, index) => (
             <div key={index}>{note}</div>
           ))}
@@ -151,7 +151,7 @@ export function PublishPanel({
           />
           <Button
             type="submit"
-            color={way === "emergency" ? "red" : undefined}
+            color={way === "emergency" ? "caution" : undefined}
             loading={stop !== undefined}
             disabled={hasErrors || isSame || isOutdated}
             title="Ctrl-Enter"

@@ -24,7 +24,7 @@ function Summary({ instances, isAll }: { instances: readonly Instance[]; isAll: 
     <Group gap="xs" role="status">
       {t("count", { count: programs.length })}
       <States counts={countStates(programs)} />
-      {outdated > 0 && <Badge color="orange">{t("outdated", { number: outdated })}</Badge>}
+      {outdated > 0 && <Badge color="caution">{t("outdated", { number: outdated })}</Badge>}
       {outdated === 0 && isAll && !programs.some(isHarmed) && <Badge color="teal">{t("all_newest")}</Badge>}
     </Group>
   );

@@ -44,7 +44,7 @@ export function LoginForm({ user }: { user?: string }) {
   const back = encodeURIComponent(window.location.pathname.slice(root.length) + window.location.search);
   const target = user === undefined ? undefined : "_blank"; // what is typed on this page stays
   const problem = refusal && (
-    <Alert color="red" role="alert" py="xs">
+    <Alert color="failure" role="alert" py="xs">
       {refusal}
     </Alert>
   );

@@ -58,7 +58,7 @@ function Projection({ found }: { found: Schemas["Projection"] }) {
           : t("lags", { count: found.lag_revisions, seconds: Math.round(found.lag_seconds) })}
       </Text>
       {found.trouble && (
-        <Text size="sm" c="red" mt={4}>
+        <Text size="sm" c="failure" mt={4}>
           {found.trouble}
         </Text>
       )}
@@ -66,7 +66,7 @@ function Projection({ found }: { found: Schemas["Projection"] }) {
         {found.endpoints.map(({ address, role, trouble }) => (
           <li key={address} title={trouble}>
             <span className="mono">{address}</span>
-            <Badge color={role ? "gray" : "red"}>{t(role || "silent")}</Badge>
+            <Badge color={role ? "gray" : "failure"}>{t(role || "silent")}</Badge>
           </li>
         ))}
       </ul>
@@ -81,7 +81,7 @@ function Backups({ found }: { found: Schemas["Backups"] }) {
   return (
     <>
       {hasFailed && (
-        <Text size="sm" c="red">
+        <Text size="sm" c="failure">
           {t("last_failed")}
         </Text>
       )}
@@ -91,7 +91,7 @@ function Backups({ found }: { found: Schemas["Backups"] }) {
           <li key={one.name} title={one.trouble ?? one.name}>
             <span>{one.time ? <Time at={one.time} /> : one.name}</span>
             <span>{formatSize(one.size)}</span>
-            <Badge color={one.outcome === "verified" ? "teal" : one.outcome === "unreadable" ? "red" : "gray"}>
+            <Badge color={one.outcome === "verified" ? "teal" : one.outcome === "unreadable" ? "failure" : "gray"}>
               {t(one.outcome)}
             </Badge>
           </li>

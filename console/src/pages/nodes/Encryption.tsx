@@ -70,7 +70,7 @@ export function Encryption() {
               <li key={id}>
                 <span className="mono">{id}</span>
                 <span>{t("key_uses", numbers)}</span>
-                <Badge color={state === "current" ? "teal" : state === "old" ? "gray" : "red"}>
+                <Badge color={state === "current" ? "teal" : state === "old" ? "gray" : "failure"}>
                   {t(`key_${state}`)}
                 </Badge>
               </li>
@@ -87,7 +87,7 @@ export function Encryption() {
             ))}
           </ul>
           {status.archive_error && (
-            <Text size="sm" c="red">
+            <Text size="sm" c="failure">
               {status.archive_error}
             </Text>
           )}

@@ -56,7 +56,7 @@ function Actions({ status, member }: { status: NodeStatus; member: Member }) {
                 {t("lead")}
               </Menu.Item>
             )}
-            <Menu.Item c="var(--danger-text)" leftSection={<IconTrash size={15} />} onClick={() => setAsked(true)}>
+            <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setAsked(true)}>
               {t("remove")}
             </Menu.Item>
           </Menu.Dropdown>
@@ -73,12 +73,12 @@ function State({ member, isStale }: { member: Member; isStale: boolean }) {
     const trouble = member.stalled ? "stalled" : member.slow ? "slow" : "left_behind";
     return (
       <Group gap="xs">
-        <Badge color={member.stalled ? "red" : "orange"}>{t(trouble)}</Badge>
+        <Badge color={member.stalled ? "failure" : "caution"}>{t(trouble)}</Badge>
         {work && <Text size="sm">{t(`work_${work.kind}`, { seconds: Math.ceil(work.age_ms / 1000) })}</Text>}
       </Group>
     );
   }
-  if (member.reachable === false) return <Badge color="red">{t("unreachable")}</Badge>;
+  if (member.reachable === false) return <Badge color="failure">{t("unreachable")}</Badge>;
   if (member.behind === undefined || isStale) {
     return (
       <Text size="sm" c="dimmed">

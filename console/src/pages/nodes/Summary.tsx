@@ -43,7 +43,7 @@ function useSentence(status: NodeStatus) {
   const group = groupOf(status);
   if (status.leader_id === 0) {
     return {
-      color: "red",
+      color: "failure",
       icon: <IconAlertTriangle />,
       title: t("leaderless"),
       text: status.trouble ?? t("leaderless_why"),
@@ -56,7 +56,7 @@ function useSentence(status: NodeStatus) {
   if (group.lagging.length > 0) {
     const stopsChanges = group.lagging.some((member) => member.leads && member.stalled);
     return {
-      color: stopsChanges ? "red" : "orange",
+      color: stopsChanges ? "failure" : "caution",
       icon: <IconAlertTriangle />,
       title: t("lagging", named(group.lagging)),
       text: t(stopsChanges ? "lagging_leader" : "lagging_why"),
@@ -66,7 +66,7 @@ function useSentence(status: NodeStatus) {
     return { color: "blue", icon: <IconInfoCircle />, title: t("one"), text: t("one_why") };
   if (group.unknown.length > 0) {
     return {
-      color: "orange",
+      color: "caution",
       icon: <IconAlertTriangle />,
       title: t("not_known"),
       text: t("not_known_why", { leader: nodeName(t, status.leader_id), node: nodeName(t, status.node_id) }),
@@ -74,7 +74,7 @@ function useSentence(status: NodeStatus) {
   }
   if (group.lost.length > 0) {
     return {
-      color: "orange",
+      color: "caution",
       icon: <IconAlertTriangle />,
       title: t("lost", named(group.lost)),
       text: t(group.spare > 0 || !group.lost.some(votes) ? "lost_why" : "lost_last"),

@@ -1,6 +1,7 @@
 // What the charts and their table show.
 import type { Schemas } from "../../api/client";
 import { formatSize } from "../../components/size";
+import { minuteOf } from "../../components/Time";
 import { language, type Translate } from "../../i18n";
 import type { texts } from "./texts";
 
@@ -11,7 +12,7 @@ type Key = typeof texts extends { key?: infer K } ? Extract<K, string> : never;
 export interface Line {
   series: Name;
   label: Key;
-  color: "blue" | "red" | "teal" | "gray";
+  color: "blue" | "failure" | "teal" | "gray";
 }
 
 export interface Figure {
@@ -26,7 +27,7 @@ export const figures: Figure[] = [
     unit: "per_second",
     lines: [
       { series: "requests_per_second", label: "requests", color: "blue" },
-      { series: "errors_per_second", label: "errors", color: "red" },
+      { series: "errors_per_second", label: "errors", color: "failure" },
     ],
   },
   {
@@ -61,8 +62,7 @@ export function formatFigure(t: Translate<Key>, unit: Figure["unit"], value: num
   return unit === "number" ? number : t(unit, { value: number });
 }
 
-export const clock = (seconds: number) =>
-  new Date(seconds * 1000).toLocaleTimeString(language(), { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
+export const clock = (seconds: number) => minuteOf(new Date(seconds * 1000));
 
 export const timesOf = ({ start, step_seconds, series }: Recent): number[] =>
   series.requests_per_second.map((_, index) => Date.parse(start) / 1000 + index * step_seconds);

@@ -38,7 +38,7 @@ export function WaitingRequests() {
           <AnchorLink to="/changes/$number" params={{ number: String(number) }} inherit truncate maw="100%">
             {title}
           </AnchorLink>
-          <Badge color={status === "open" ? "blue" : "orange"}>
+          <Badge color={status === "open" ? "blue" : "caution"}>
             {t(status === "open" ? "to_review" : "sent_back")}
           </Badge>
           <Text span inherit c="dimmed">

@@ -76,7 +76,7 @@ function Marks({ change: { action, emergency, gray, gray_percent, change_request
   const mark = action in marks && t(marks[action as keyof typeof marks]);
   return (
     <>
-      {emergency && <Badge color="red">{t("emergency")}</Badge>}
+      {emergency && <Badge color="caution">{t("emergency")}</Badge>}
       {mark && (
         <Badge color={gray ? "violet" : "gray"}>
           {[mark, gray, Number(gray_percent) > 0 && `${gray_percent} %`].filter(Boolean).join(" · ")}
@@ -96,7 +96,7 @@ function Failed({ action, failure }: { action: string; failure: NonNullable<Chan
   const t = useTexts(texts);
   const what = action === "gray.abandon" ? "stopped" : action === "gray.change" ? "paused" : "harms";
   return (
-    <Text inherit c={failure.changed_since ? "dimmed" : "red"}>
+    <Text inherit c={failure.changed_since ? "dimmed" : "failure"}>
       <IconAlertOctagon size={16} className={classes.icon} aria-hidden /> <b>{t(what)}</b>{" "}
       <span lang="en">{failure.reason}</span> {failure.inconclusive && t("inconclusive")}
     </Text>
@@ -117,7 +117,6 @@ function RollBackNow({ target, count, open }: { target: OfRevision; count: numbe
       open={() => act.mutate()}
       aria-haspopup={false}
       variant="filled"
-      color="red"
       loading={act.isPending}
       size="xs"
       className={classes.action}
@@ -188,7 +187,7 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
         <div className={classes.instances}>
           <Text
             inherit
-            c={instances.incomplete ? "orange" : !failure && instances.have === instances.total ? "teal" : "dimmed"}
+            c={instances.incomplete ? "caution" : !failure && instances.have === instances.total ? "teal" : "dimmed"}
           >
             {t("instances", { have: instances.have, count: instances.total })} {instances.incomplete && t("incomplete")}
           </Text>

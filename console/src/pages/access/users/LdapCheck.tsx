@@ -26,7 +26,7 @@ function Step({ title, ok, lines }: { title: string; ok: boolean; lines: string[
   return (
     <div>
       <Group gap="xs">
-        <Badge color={ok ? "green" : "red"}>{t(ok ? "ldap_ok" : "ldap_failed")}</Badge>
+        <Badge color={ok ? "green" : "failure"}>{t(ok ? "ldap_ok" : "ldap_failed")}</Badge>
         <Text size="sm" fw={600}>
           {title}
         </Text>

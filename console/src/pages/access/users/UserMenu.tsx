@@ -105,11 +105,7 @@ export function UserMenu({ user, showPassword }: Props) {
                 >
                   {t(user.disabled ? "enable" : "disable")}
                 </Menu.Item>
-                <Menu.Item
-                  c="var(--danger-text)"
-                  leftSection={<IconTrash size={15} />}
-                  onClick={() => setAsksDelete(true)}
-                >
+                <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setAsksDelete(true)}>
                   {t("delete")}
                 </Menu.Item>
               </>

@@ -101,7 +101,7 @@ function useColumns(showPassword: (name: string, password: string) => void): Col
           </Text>
           {user.disabled && <Badge color="gray">{t(user.disabled_by_directory ? "ldap_left" : "disabled")}</Badge>}
           {user.locked_until && (
-            <Badge color="orange" title={t("locked_why")}>
+            <Badge color="caution" title={t("locked_why")}>
               {t("locked")}
             </Badge>
           )}

@@ -36,7 +36,7 @@ function TakeAway({ name, grant }: { name: string; grant: Schemas["Grant"] }) {
     <Button
       size="compact-xs"
       variant="subtle"
-      color="red"
+      color="gray"
       loading={remove.isPending}
       onClick={() => remove.mutate()}
       aria-label={t("remove_name", { name, role: grantName(grant) })}

@@ -100,11 +100,7 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
             {mayDelete && (
               <>
                 <Menu.Divider />
-                <Menu.Item
-                  c="var(--danger-text)"
-                  leftSection={<IconTrash size={15} />}
-                  onClick={() => setDialog("delete")}
-                >
+                <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setDialog("delete")}>
                   {t("delete_application")}
                 </Menu.Item>
               </>

@@ -143,7 +143,7 @@ export default function DeleteApplication({ app, close }: { app: string; close: 
             {t("cancel")}
           </Button>
           <Button
-            color="red"
+            color="caution"
             disabled={!shown || typed !== app || emergency?.trim() === ""}
             loading={remove.isPending}
             onClick={() => shown && remove.mutate(shown.revision)}

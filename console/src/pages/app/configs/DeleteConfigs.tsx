@@ -108,7 +108,7 @@ export default function DeleteConfigs({ app, rows, environments, close, done }: 
             </Button>
           ) : (
             <Button
-              color="red"
+              color="caution"
               onClick={() => remove.mutate()}
               loading={remove.isPending}
               disabled={chosen.length === 0}

@@ -58,7 +58,7 @@ function Revoke({ id }: Key) {
   return (
     <Popover width={260} position="bottom-end" withArrow shadow="md" trapFocus>
       <Popover.Target>
-        <Button size="compact-sm" variant="subtle" color="red" aria-label={t("revoke_name", { id })}>
+        <Button size="compact-sm" variant="subtle" color="gray" aria-label={t("revoke_name", { id })}>
           {t("revoke")}
         </Button>
       </Popover.Target>
@@ -67,7 +67,7 @@ function Revoke({ id }: Key) {
         <Text size="sm" mb="sm">
           {t("revoke_question")}
         </Text>
-        <Button size="xs" color="red" loading={revoke.isPending} onClick={() => revoke.mutate()}>
+        <Button size="xs" color="caution" loading={revoke.isPending} onClick={() => revoke.mutate()}>
           {t("revoke")}
         </Button>
       </Popover.Dropdown>

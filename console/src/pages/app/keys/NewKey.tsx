@@ -7,6 +7,7 @@ import { applicationsQuery, environmentsQuery, useMay } from "../../../api/right
 import { useUser } from "../../../api/session";
 import { useApplicationOption } from "../../../components/ApplicationName";
 import { Failure } from "../../../components/Failure";
+import { dayOf } from "../../../components/Time";
 import { useTexts } from "../../../i18n";
 import { texts } from "./texts";
 
@@ -135,7 +136,7 @@ export function NewKey({
             label={t("expires")}
             description={t("expires_advice")}
             value={expires}
-            min={new Date().toLocaleDateString("sv")}
+            min={dayOf(new Date())}
             onChange={(event) => setExpires(event.currentTarget.value)}
           />
           {!mayAll("manage_users") && (

@@ -79,7 +79,7 @@ export default function Example({ action: first, close }: { action: Action; clos
             <Button onClick={offerRemoval}>{t("remove_title")}</Button>
           ) : (
             <Button
-              color={action === "remove" ? "red" : undefined}
+              color={action === "remove" ? "caution" : undefined}
               loading={run.isPending}
               onClick={() => run.mutate()}
             >

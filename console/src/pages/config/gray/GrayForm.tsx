@@ -168,7 +168,7 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
         <Button variant="default" onClick={close}>
           {t("cancel")}
         </Button>
-        <Button type="submit" color={isEmergency ? "red" : undefined} loading={save.isPending} disabled={!mayStart}>
+        <Button type="submit" color={isEmergency ? "caution" : undefined} loading={save.isPending} disabled={!mayStart}>
           {t(gray ? "save" : "start")}
         </Button>
       </Group>

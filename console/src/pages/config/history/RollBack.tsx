@@ -82,7 +82,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
     <Stack gap="sm" component="section" aria-label={t("roll_back", { version: target.version })}>
       <Title order={2}>{t("roll_back_question", { env })}</Title>
       {notes.length > 0 && (
-        <Alert color={way === "emergency" ? "red" : "blue"} py="xs">
+        <Alert color={way === "emergency" ? "caution" : "blue"} py="xs">
           {notes.map((note, index) => (
             <div key={index}>{note}</div>
           ))}
@@ -123,7 +123,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
           {t("cancel")}
         </Button>
         <Button
-          color={way === "emergency" ? "red" : undefined}
+          color={way === "emergency" ? "caution" : undefined}
           onClick={() => void act()}
           loading={busy}
           disabled={live.revision !== seen || !isNoted || preview.isPending || !hasChanges}

@@ -53,7 +53,7 @@ function Version({ release, isLive }: { release: Release; isLive: boolean }) {
           </Badge>
         )}
         {release.emergency !== undefined && (
-          <Badge size="sm" color="red" title={release.emergency}>
+          <Badge size="sm" color="caution" title={release.emergency}>
             {t("emergency")}
           </Badge>
         )}

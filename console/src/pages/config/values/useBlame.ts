@@ -5,14 +5,13 @@ import { useQuery } from "@tanstack/react-query";
 import { api, ask } from "../../../api/client";
 import { formatKey, type ConfigKey } from "../../../api/keys";
 import { writerOf, type Change } from "../../../components/LastChange";
+import { dayOf } from "../../../components/Time";
 import type { BlameColumn } from "../../../editor/types";
 import type { Origin } from "../open";
 
-const day = (time: string) => new Date(time).toLocaleDateString("sv"); // 2026-01-02
-
 function labelOf(change: Change, isPhone: boolean) {
   if (change.unknown || !change.time) return `≤ ${change.version}`;
-  return isPhone ? (writerOf(change) ?? "") : `${day(change.time)} ${writerOf(change)}`;
+  return isPhone ? (writerOf(change) ?? "") : `${dayOf(new Date(change.time))} ${writerOf(change)}`;
 }
 
 // Who changed the lines of the release on which the text is based.

@@ -20,6 +20,7 @@ import { environmentsQuery, useMayEverywhere } from "../../../api/rights";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
+import { environmentColor } from "../../../components/environmentColor";
 import { Failure } from "../../../components/Failure";
 import { notifyFailed } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
@@ -32,7 +33,7 @@ import { texts } from "./texts";
 
 type Environment = Schemas["Environment"];
 
-const colors = ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray"] as const;
+const colors = ["orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray"] as const;
 
 // The input is kept if other users change the environment; it is saved when the field loses the focus.
 function Description({ name, description }: Environment) {
@@ -56,8 +57,7 @@ function Description({ name, description }: Environment) {
   );
 }
 
-const swatch = (color: string | undefined) =>
-  `var(--mantine-color-${color === "purple" ? "violet" : (color ?? "gray")}-6)`;
+const swatch = (color: Environment["color"]) => `var(--mantine-color-${environmentColor(color)}-6)`;
 
 function Color({ name, color }: Environment) {
   const t = useTexts(texts);

@@ -29,6 +29,7 @@ const days = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]; // as the API wr
 
 // 1 January 2024 was a Monday.
 const dayName = (day: string, weekday: "short" | "long") =>
+  // eslint-disable-next-line no-restricted-syntax -- a day of the week, not a time
   new Date(2024, 0, 1 + days.indexOf(day)).toLocaleDateString(language(), { weekday });
 
 const describe = ({ from, until, weekly, zone }: Freeze) =>
@@ -160,7 +161,7 @@ export function Freezes(ruled: Ruled) {
       <Button
         size="compact-sm"
         variant={until ? "light" : "default"}
-        color={until ? "orange" : undefined}
+        color={until ? "caution" : undefined}
         onClick={() => setOpen(true)}
         aria-label={`${t("freezes_of", { name })}: ${state}`}
         aria-haspopup="dialog"

@@ -93,7 +93,7 @@ function Form({ environment, close }: { environment: Ruled; close: () => void })
         </>
       )}
       {isRemoved && (
-        <Alert color="orange" py="xs">
+        <Alert color="caution" py="xs">
           {t("steps_question", { name })}
         </Alert>
       )}
@@ -102,7 +102,7 @@ function Form({ environment, close }: { environment: Ruled; close: () => void })
         <Button variant="default" onClick={close}>
           {ofGray("cancel")}
         </Button>
-        <Button type="submit" color={isRemoved ? "red" : undefined} loading={save.isPending}>
+        <Button type="submit" color={isRemoved ? "caution" : undefined} loading={save.isPending}>
           {isRemoved ? t("steps_action") : ofGray("save")}
         </Button>
       </Group>

@@ -10,7 +10,7 @@ import { actionName, actionTexts } from "../../audit/actions";
 import { deliveriesQuery, retryDeliveries } from "./data";
 import { texts } from "./texts";
 
-const colors = { delivered: "teal", failed: "red", waiting: "yellow" } as const;
+const colors = { delivered: "teal", failed: "failure", waiting: "yellow" } as const;
 
 // The last messages of a subscription, and what their receiver said.
 export function Deliveries({ name }: { name: string }) {

@@ -65,7 +65,7 @@ function Actions({ subscription: { name, form }, edit }: { subscription: Subscri
             <Menu.Item leftSection={<IconPencil size={15} />} onClick={edit}>
               {t("edit")}
             </Menu.Item>
-            <Menu.Item c="var(--danger-text)" leftSection={<IconTrash size={15} />} onClick={() => setAsked(true)}>
+            <Menu.Item leftSection={<IconTrash size={15} />} onClick={() => setAsked(true)}>
               {t("remove")}
             </Menu.Item>
           </Menu.Dropdown>
@@ -136,7 +136,7 @@ export default function Notifications() {
           </Badge>
         ) : failing ? (
           <Badge
-            color="red"
+            color="failure"
             title={t("failing_since", {
               reason: failing.reason,
               count: failing.attempts,
