@@ -349,3 +349,22 @@ test("a document of 1 MiB is quick to type in", async () => {
   const perKey = ((await processorTime()) - begun) / 20;
   assert.ok(perKey < 0.05, `${perKey} s of processor time for a key`);
 });
+
+test("the editor offers each action once, and its tabs fit in one row beside a panel", async () => {
+  await console.node.publish("dev/once/default/a.yaml", "pool: 1\n");
+  await console.node.ask("PUT", "gray/dev/once/default/a.yaml?gray=canary", { content: "pool: 2\n", percent: 50 });
+  await console.node.addUser("olga", "a password of olga", { role: "developer" });
+  const page = await console.open("/apps/once/dev/default/a.yaml", {
+    username: "olga",
+    password: "a password of olga",
+  });
+  await page.locator(".cm-line", { hasText: "pool" }).click();
+  await page.keyboard.type("0");
+  await page.getByRole("button", { name: "Request change" }).click();
+  await page.getByRole("textbox", { name: "Title" }).waitFor();
+  for (const text of ["History", "Save draft"])
+    assert.equal(await page.getByText(text, { exact: true }).count(), 1, text);
+  const tops = await page.getByRole("tab").evaluateAll((tabs) => tabs.map((tab) => tab.getBoundingClientRect().top));
+  assert.equal(new Set(tops).size, 1);
+  assert.ok(await page.getByRole("tablist").evaluate((list) => list.scrollWidth <= list.clientWidth));
+});

@@ -110,3 +110,21 @@ test("a password in clear text leads to its config, which says that it comes fro
   await page.keyboard.press("Control+Enter");
   await page.getByText("A pipeline publishes this config").waitFor();
 });
+
+test("a release that was rolled back is not suggested again, but can be chosen", async () => {
+  const key = "dev/feed/default/a.yaml";
+  for (const timeout of [3000, 30]) await node.publish(key, `timeout: ${timeout}\n`);
+  await node.ask("POST", `releases/${key}?rollback=1`);
+  const page = await console.open("/apps/feed/dev/default/a.yaml?tab=history");
+  const toBad = page.getByRole("button", { name: /^Roll back (dev )?to release 2/ });
+  await page.locator(".cm-merge-b").waitFor();
+  assert.equal(await toBad.count(), 0);
+  await page.getByRole("button", { name: /^Release 2/ }).click();
+  await toBad.waitFor();
+
+  await page.getByRole("button", { name: "Roll back", exact: true }).click();
+  const release = page.getByRole("combobox", { name: "To release" });
+  assert.equal(await release.inputValue(), "");
+  await release.selectOption("2");
+  await page.getByRole("button", { name: "Roll back dev to release 2" }).waitFor();
+});

@@ -5,7 +5,6 @@ import {
   IconArrowUpRight,
   IconDots,
   IconDownload,
-  IconHistory,
   IconLink,
   IconLock,
   IconLockOpen,
@@ -13,11 +12,10 @@ import {
 } from "@tabler/icons-react";
 import { useNavigate } from "@tanstack/react-router";
 
-import { formatKey, inApplication, linkTo, placeOfConfig, type ConfigKey } from "../../api/keys";
+import { formatKey, inApplication, placeOfConfig, type ConfigKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { useRules } from "../../api/rules";
 import { copyText } from "../../components/copy";
-import { ButtonLink } from "../../components/links";
 import { notifyDone, notifyFailed } from "../../components/notify";
 import { useTexts } from "../../i18n";
 import { usePromote } from "../../promote/usePromote";
@@ -35,12 +33,11 @@ interface Props {
   mayEdit: boolean;
   mayPublish: boolean;
   panels: ReturnType<typeof usePanel>;
-  save: () => void;
   setSecret: (secret: boolean) => Promise<void>;
 }
 
 // In the order of Apollo's portal.
-export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels, save, setSecret }: Props) {
+export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels, setSecret }: Props) {
   const t = useTexts(texts);
   const rollout = useRollout(configKey);
   const may = useMay();
@@ -53,11 +50,6 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
 
   return (
     <>
-      {!mayPublish && mayEdit && (
-        <Button variant="default" onClick={save} disabled={!sheet.isUnsaved} title="Ctrl-S">
-          {t("save_draft")}
-        </Button>
-      )}
       {(mayPublish || mayEdit) && (
         <Button
           onClick={panels.openPublish}
@@ -76,17 +68,6 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
         >
           {t("roll_back")}
         </Button>
-      )}
-      {newest && (
-        <ButtonLink
-          variant="default"
-          leftSection={<IconHistory size={16} />}
-          to="/apps/$app/$env/$cluster/$"
-          params={linkTo(configKey)}
-          search={{ tab: "history" }}
-        >
-          {t("history")}
-        </ButtonLink>
       )}
       <Menu position="bottom-end" width={240}>
         <Menu.Target>

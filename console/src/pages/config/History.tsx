@@ -9,7 +9,7 @@ import { useMay } from "../../api/rights";
 import { Failure } from "../../components/Failure";
 import { useTexts } from "../../i18n";
 import type { Release } from "./data";
-import { choose, historyQuery, idOf, indexOf } from "./history/data";
+import { choose, historyQuery, idOf, indexOf, wasRolledBack } from "./history/data";
 import { GrayContent } from "./history/GrayContent";
 import classes from "./history/History.module.css";
 import { Releases } from "./history/Releases";
@@ -72,8 +72,10 @@ export function History({ configKey }: { configKey: ConfigKey }) {
   };
 
   const earlier = chosen.after === live ? chosen.before : chosen.after;
+  const isChosenByUser = chosen.after !== live || base !== undefined;
   const canRollBack =
     earlier &&
+    (isChosenByUser || !wasRolledBack(releases, earlier)) &&
     !earlier.deleted &&
     (earlier.md5 ? earlier.md5 !== live.md5 : earlier.version !== live.version) &&
     may("publish", placeOfConfig(configKey));

@@ -1,18 +1,19 @@
 import { useState } from "react";
-import { Loader, NativeSelect } from "@mantine/core";
+import { Button, Loader, NativeSelect } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import type { ConfigKey } from "../../api/keys";
 import { exactTime } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import { releasesQuery, type Release } from "./data";
+import { wasRolledBack } from "./history/data";
 import { RollBack } from "./history/RollBack";
 import { scrollToPanel } from "./PanelFrame";
 import { texts } from "./texts";
 import { useRollout } from "./useHiddenByGray";
 import classes from "./Workspace.module.css";
 
-// The version before is chosen already. During a rollout it is the published one.
+// Suggests the latest different release that was not rolled back. During a rollout it is the published one.
 export function RollBackPanel({
   configKey,
   newest,
@@ -29,33 +30,44 @@ export function RollBackPanel({
   const releases = page?.items.filter(
     (one) => !one.deleted && (newest.deleted || rollout !== undefined || one.version !== newest.version),
   );
+  const suggested = releases?.filter((one) => !wasRolledBack(page?.items ?? [], one));
   const target =
     releases?.find((one) => one.version === chosen) ??
-    releases?.find((one) => (rollout ? one.version === newest.version : one.md5 !== newest.md5)) ??
-    releases?.[0];
+    suggested?.find((one) =>
+      rollout ? one.version === newest.version : newest.deleted || !one.md5 || one.md5 !== newest.md5,
+    );
   return (
     <div
-      key={target ? "loaded" : "loading"}
+      key={releases ? "loaded" : "loading"}
       ref={scrollToPanel}
       className={classes.panel}
       onKeyDown={(event) => event.key === "Escape" && close()}
     >
-      {releases && target ? (
+      {releases ? (
         <>
           <NativeSelect
             label={t("to_version")}
             description={page?.next && t("older_in_history")}
-            value={target.version}
+            value={target?.version ?? ""}
             onChange={(event) => setChosen(Number(event.currentTarget.value))}
-            data={releases.map(({ version, author, time, comment }) => ({
-              value: String(version),
-              label: [t("version_by", { version, author }), exactTime(new Date(time)), comment]
-                .filter(Boolean)
-                .join(" · ")
-                .slice(0, 120),
-            }))}
+            data={[
+              ...(target ? [] : [{ value: "", label: t("choose_version") }]),
+              ...releases.map(({ version, author, time, comment }) => ({
+                value: String(version),
+                label: [t("version_by", { version, author }), exactTime(new Date(time)), comment]
+                  .filter(Boolean)
+                  .join(" · ")
+                  .slice(0, 120),
+              })),
+            ]}
           />
-          <RollBack key={target.version} configKey={configKey} live={newest} target={target} close={close} />
+          {target ? (
+            <RollBack key={target.version} configKey={configKey} live={newest} target={target} close={close} />
+          ) : (
+            <Button variant="default" ml="auto" onClick={close}>
+              {t("close")}
+            </Button>
+          )}
         </>
       ) : (
         <Loader m="md" />

@@ -182,7 +182,6 @@ export function Workspace({ configKey, newest, opened }: Props) {
           mayEdit={mayEdit}
           mayPublish={mayPublish}
           panels={panels}
-          save={trySaving}
           setSecret={setSecret}
         />
       }
@@ -202,7 +201,7 @@ export function Workspace({ configKey, newest, opened }: Props) {
       />
       <div className={classes.columns}>
         <Tabs value={tab} onChange={setTab} keepMountedMode="display-none" className={classes.tabs}>
-          <Tabs.List>
+          <Tabs.List className={classes.tabList}>
             <Tabs.Tab value="text">{t("text")}</Tabs.Tab>
             {isTable(format) && <Tabs.Tab value="table">{t("table")}</Tabs.Tab>}
             <Tabs.Tab value="history">{t("history")}</Tabs.Tab>

@@ -40,3 +40,7 @@ export function choose(releases: readonly Release[], id?: number, base?: number)
   if (!other) return { after, before: releases[index + 1] };
   return otherIndex > index ? { before: other, after } : { before: after, after: other };
 }
+
+// Whether a later rollback went back past this release. The console never suggests such a release; users can choose it.
+export const wasRolledBack = (releases: readonly Release[], { version }: Release) =>
+  releases.some((later) => later.version > version && (later.rolled_back_from ?? Infinity) < version);
