@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
 import { newContext } from "./browser.ts";
-import { useConsole } from "./console.ts";
+import { Console, useConsole } from "./console.ts";
 
 const console = useConsole({
   prepare: async (node) => {
@@ -72,4 +73,22 @@ test("the node's refusal is in the language of the page", async () => {
   await page.keyboard.press("Enter");
   await page.getByRole("alert").getByText("用户名或密码错误").waitFor();
   await context.close();
+});
+
+test("a new node says where the administrator's password is, but not in production", async (t) => {
+  const loginPageOf = async (of: Console) => {
+    const page = await of.openIn(await newContext(of.browser), "/");
+    await page.getByRole("button", { name: "Log in" }).waitFor();
+    return page.getByRole("main").innerText();
+  };
+  assert.match(await loginPageOf(console), /admin-password/);
+
+  const production = new Console();
+  t.after(() => production.stop());
+  await production.start({
+    APP_ENV: "production",
+    CONFIG_CENTER_SECURITY_JWT_SECRET: randomBytes(32).toString("hex"),
+    CONFIG_CENTER_SECURITY_ENCRYPTION_KEY: randomBytes(32).toString("hex"),
+  });
+  assert.doesNotMatch(await loginPageOf(production), /admin-password/);
 });

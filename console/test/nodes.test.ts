@@ -36,6 +36,14 @@ test("a node whose disk hangs is named, with its oldest work, and so is one that
   await page.close();
 });
 
+test("an empty backup folder of one node does not mean that the cluster has no backups", async () => {
+  const page = await console.open("/nodes");
+  const backups = page.getByRole("region", { name: "Backups" });
+  await backups.getByText("Other nodes may have backups").waitFor();
+  assert.doesNotMatch(await backups.innerText(), /No backups yet/);
+  await page.close();
+});
+
 test("another node leads, one is lost, and removed", async () => {
   const page = await console.open("/nodes");
   const row = (node: number) => page.getByRole("row", { name: `Node ${node}` });

@@ -74,8 +74,10 @@ function Projection({ found }: { found: Schemas["Projection"] }) {
   );
 }
 
-function Backups({ found }: { found: Schemas["Backups"] }) {
+function Backups({ found, isAlone }: { found: Schemas["Backups"]; isAlone: boolean }) {
   const t = useTexts(texts);
+  // Unlike an object store, a folder can be a different one on each node.
+  const isPartial = !isAlone && !found.where.includes("://");
   const newest = found.items.find((one) => one.time);
   const hasFailed = found.failures > 0 && found.last_attempt !== undefined && found.last_attempt > (newest?.time ?? "");
   return (
@@ -85,7 +87,7 @@ function Backups({ found }: { found: Schemas["Backups"] }) {
           {t("last_failed")}
         </Text>
       )}
-      {found.items.length === 0 && <Text size="sm">{t("backups_none")}</Text>}
+      {found.items.length === 0 && <Text size="sm">{t(isPartial ? "backups_none_here" : "backups_none")}</Text>}
       <ul className={classes.list}>
         {found.items.slice(0, 5).map((one) => (
           <li key={one.name} title={one.trouble ?? one.name}>
@@ -98,6 +100,11 @@ function Backups({ found }: { found: Schemas["Backups"] }) {
         ))}
       </ul>
       <NotShown count={found.items.length - 5} />
+      {isPartial && (
+        <Text size="sm" mb="xs">
+          {t("backups_elsewhere")}
+        </Text>
+      )}
       {found.next ? (
         <Text size="sm">{t("backups_next", { time: exactTime(new Date(found.next)) })}</Text>
       ) : (
@@ -113,7 +120,7 @@ function Backups({ found }: { found: Schemas["Backups"] }) {
   );
 }
 
-export function Copies() {
+export function Copies({ isAlone }: { isAlone: boolean }) {
   const t = useTexts(texts);
   const archive = useQuery(archiveQuery);
   const edge = useQuery(edgeQuery);
@@ -121,7 +128,11 @@ export function Copies() {
   return (
     <SimpleGrid cols={{ base: 1, md: 3 }} spacing="md" mt="lg">
       <Card title={t("backups")} {...backups}>
-        {backups.data ? <Backups found={backups.data} /> : <Text size="sm">{t("backups_unknown")}</Text>}
+        {backups.data ? (
+          <Backups found={backups.data} isAlone={isAlone} />
+        ) : (
+          <Text size="sm">{t("backups_unknown")}</Text>
+        )}
       </Card>
       <Card title={t("archive")} {...archive}>
         {archive.data ? (

@@ -53,7 +53,7 @@ function Nodes() {
           {!error && <Summary status={status} openHow={() => setAdds(true)} />}
           <Members status={status} />
           <LastHour members={status.members} />
-          <Copies />
+          <Copies isAlone={isAlone} />
           <Encryption />
         </>
       )}
