@@ -4,6 +4,7 @@ import { test } from "node:test";
 
 import { violations } from "./axe.ts";
 import { useConsole } from "./console.ts";
+import { Fleet } from "./fleet.ts";
 import { eventually } from "./node.ts";
 import { quiet } from "./quiet.ts";
 
@@ -146,6 +147,50 @@ test("an edit does not replace contents that another user has saved meanwhile, a
   await page.locator(".cm-line", { hasText: "wait: 55" }).waitFor();
   const now = await node.ask<{ configs: { content: string }[] }>("GET", `change-requests/${number}`);
   assert.equal(now.configs[0]?.content, contents(80).configs[0]?.content);
+});
+
+test("the diff comes first, and the only main button is the next step", async (t) => {
+  const fleet = await new Fleet(node, key).start(1);
+  t.after(() => fleet.stop());
+  const configs = [{ key, content: "pool:\n  size: 90\n" }];
+  const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "Steps", configs });
+  const page = await console.open(`/changes/${number}`, as("ben"));
+  const main = page.locator("main .mantine-Button-root:is([data-variant=filled], :not([data-variant]))");
+  const mainIs = (label: string) =>
+    eventually(`the main button is ${label}`, async () => (await main.allInnerTexts()).join() === label);
+
+  await page.getByText("Needs 1 approval").waitFor();
+  await mainIs("Approve");
+  const [diff, button] = [await page.locator(".cm-merge-b").boundingBox(), await main.boundingBox()];
+  assert.ok(diff && button && diff.y + diff.height < button.y);
+
+  await page.getByRole("textbox", { name: "Review", exact: true }).fill("Why?");
+  await page.getByRole("button", { name: "Send back" }).click();
+  await mainIs("Request another review");
+  await node.ask("PUT", `change-requests/${number}`, {});
+  await page.getByRole("button", { name: "Approve" }).click();
+  await mainIs("Publish");
+
+  await node.ask("POST", `change-requests/${number}/publish`, { gray: { name: "canary", percent: 100 } });
+  await mainIs("Publish to all");
+  assert.equal(await page.getByRole("button", { name: "Promote to all" }).count(), 0);
+  await main.click();
+  await page.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
+  await page.getByText("Published", { exact: true }).waitFor();
+  assert.deepEqual((await node.ask<{ items: object[] }>("GET", `gray?key=${key}`)).items, []);
+});
+
+test("the user who created a pipeline's access key is told why that rules out approving", async () => {
+  const pipeline = await node.ask<{ key: string }>("POST", "keys", {
+    application: "shop",
+    environment: "prod",
+    role: "publisher",
+    name: "shop-ci",
+  });
+  const request = { title: "From Git", configs: [{ key, content: "pool:\n  size: 95\n" }] };
+  const { number } = await node.ask<{ number: number }>("POST", "change-requests", request, pipeline.key);
+  const page = await console.open(`/changes/${number}`);
+  await page.getByText("You created the access key that submitted this change").waitFor();
 });
 
 test("older closed requests are loaded with Show more", async () => {

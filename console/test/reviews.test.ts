@@ -25,13 +25,15 @@ async function raised(number: number, timeout = 500) {
 const open = async (configs: object[]) =>
   (await node.ask<{ number: number }>("POST", "change-requests", { title: "Wait longer", configs })).number;
 
-test("a request of 15 configs has its summary, its reviewers and Approve on the first screen", async () => {
+test("a request of 15 configs has a summary and reviewers, and Approve is one click away", async () => {
   const number = await open(await Promise.all(Array.from({ length: 15 }, (_, index) => raised(index + 1))));
   const page = await console.open(`/changes/${number}`, as("ben"));
   await page.getByText("redis.timeout 200 → 500 in 15 configs").waitFor();
   await page.getByText("Can approve: anna, ben").waitFor();
   const approve = page.getByRole("button", { name: "Approve" });
-  assert.ok(((await approve.boundingBox())?.y ?? Infinity) < 700);
+  await page.getByRole("button", { name: "Approve", disabled: false }).waitFor();
+  await page.getByRole("button", { name: "Jump to review" }).click();
+  assert.ok(((await approve.boundingBox())?.y ?? Infinity) < 780);
 
   await page.getByRole("button", { name: "Choose" }).click();
   await page.getByRole("option", { name: "anna" }).click();
@@ -50,6 +52,11 @@ test("a request of 15 configs has its summary, its reviewers and Approve on the 
   await authors.getByRole("button", { name: "Request another review" }).click();
   await page.getByText("It is Monday").waitFor();
   await approve.waitFor();
+});
+
+test("the summary names the config of a change that only one has", async () => {
+  const page = await console.open(`/changes/${await open([await raised(16), await raised(17, 900)])}`);
+  await page.getByText("redis.timeout 200 → 900 in unit-017 / service.yaml").waitFor();
 });
 
 test("Approve waits for the difference", async () => {

@@ -105,6 +105,8 @@ export function useMayComment(request: ChangeRequest) {
   return !isClosed(request) && request.configs.some(({ key }) => may("read_draft", placeOfConfig(parseKey(key))));
 }
 
+export type RequestRights = ReturnType<ReturnType<typeof useRequestRights>>;
+
 // What the user may do with a request, by the node's rules.
 export function useRequestRights(user: string) {
   const may = useMay();

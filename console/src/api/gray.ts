@@ -10,7 +10,11 @@ export type GrayChange = Schemas["GrayChange"];
 const path = "/v1/gray/{env}/{app}/{cluster}/{name}";
 
 // The rule of its environment has made it of a change. No other gray release can have such a name.
-export const isRollout = ({ name }: Gray) => /^rollout-\d+$/.test(name);
+export const isRollout = ({ name }: Pick<Gray, "name">) => /^rollout-\d+$/.test(name);
+
+// Instances have it without trouble, and it will not promote itself.
+export const awaitsPromotion = ({ instances, states, problem, steps }: Gray) =>
+  instances > 0 && states.refused + states.lost === 0 && !problem && !steps?.then_promote;
 
 // Their instances change without a commit.
 const refetchInterval = ({ state }: { state: { data?: Gray[] | undefined } }) => (state.data?.length ? 5000 : false);

@@ -3,26 +3,24 @@ import { ActionIcon, Button, Menu } from "@mantine/core";
 import { IconDots, IconPencil, IconTrash } from "@tabler/icons-react";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { reviewRequest, type OpenedRequest, type useRequestRights } from "../../api/changeRequests";
+import { reviewRequest, type OpenedRequest, type RequestRights } from "../../api/changeRequests";
 import { ConfirmPopover } from "../../components/ConfirmPopover";
 import { notifyFailed } from "../../components/notify";
 import { useTexts } from "../../i18n";
 import { RollBackButton } from "../../rollback/RollBackButton";
-import { useObstacles } from "./obstacles";
-import { Publish } from "./Publish";
+import { mayEditContent, variantOf, type Step } from "./nextStep";
 import { texts } from "./texts";
 
 interface Props {
   request: OpenedRequest;
-  rights: ReturnType<ReturnType<typeof useRequestRights>>;
+  rights: RequestRights;
+  next: Step;
   edit: () => void;
 }
 
-export function Actions({ request, rights, edit }: Props) {
+export function Actions({ request, rights, next, edit }: Props) {
   const t = useTexts(texts);
   const client = useQueryClient();
-  const isReady = useObstacles(request).length === 0;
-  const [isPublishing, setPublishing] = useState(false);
   const [isAsked, setAsked] = useState(false);
   const show = () => client.invalidateQueries({ queryKey: ["change-requests"] });
   const withdraw = useMutation({
@@ -33,17 +31,11 @@ export function Actions({ request, rights, edit }: Props) {
       return show();
     },
   });
-  const isHidden = request.configs.some((config) => config.masked);
   return (
     <>
-      {rights.mayEdit && !isHidden && (
-        <Button variant="default" leftSection={<IconPencil size={16} />} onClick={edit}>
+      {mayEditContent(request, rights) && (
+        <Button variant={variantOf("edit", next)} leftSection={<IconPencil size={16} />} onClick={edit}>
           {t("edit")}
-        </Button>
-      )}
-      {rights.mayPublish && (
-        <Button variant={isReady ? "filled" : "default"} onClick={() => setPublishing(true)}>
-          {t("publish")}
         </Button>
       )}
       {request.published_revision && rights.mayRollBack && <RollBackButton revision={request.published_revision} />}
@@ -71,9 +63,6 @@ export function Actions({ request, rights, edit }: Props) {
             </Menu>
           </span>
         </ConfirmPopover>
-      )}
-      {isPublishing && (
-        <Publish request={request} mayEmergency={rights.mayEmergency} close={() => setPublishing(false)} />
       )}
     </>
   );

@@ -44,7 +44,7 @@ export function CommentForm({ request, about, label, close, children }: Props) {
         <Button size="xs" variant="default" onClick={close}>
           {t("cancel")}
         </Button>
-        <Button size="xs" onClick={send} loading={review.isPending} disabled={!text.trim()}>
+        <Button size="xs" variant="light" onClick={send} loading={review.isPending} disabled={!text.trim()}>
           {t("add_comment")}
         </Button>
       </Group>

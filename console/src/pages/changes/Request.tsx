@@ -1,28 +1,22 @@
-import { useState } from "react";
-import { Alert, Button, Grid, Group, Loader, Stack, Text } from "@mantine/core";
+import { useRef, useState } from "react";
+import { Alert, Button, Divider, Grid, Group, Loader, Paper, Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
-import {
-  requestQuery,
-  unscheduleRequest,
-  useMayComment,
-  useRequestRights,
-  type OpenedRequest,
-} from "../../api/changeRequests";
+import { isClosed, requestQuery, useMayComment, useRequestRights, type OpenedRequest } from "../../api/changeRequests";
 import { useUser } from "../../api/session";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { Failure } from "../../components/Failure";
-import { notifyFailed } from "../../components/notify";
 import { Page as Frame } from "../../components/Page";
 import { Source } from "../../components/Source";
-import { exactTime, Time } from "../../components/Time";
+import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import { Actions } from "./Actions";
 import { ConfigChange } from "./ConfigChange";
 import { Edit } from "./Edit";
 import { History } from "./History";
-import { useObstacles } from "./obstacles";
+import { useNextStep } from "./nextStep";
+import { PublishBox } from "./PublishBox";
 import { RequestGray } from "./RequestGray";
 import { Reviewers } from "./Reviewers";
 import { ReviewForm } from "./ReviewForm";
@@ -38,15 +32,16 @@ function Opened({ request }: { request: OpenedRequest }) {
   const { name: user } = useUser();
   const rights = useRequestRights(user)(request);
   const mayComment = useMayComment(request);
-  const obstacles = useObstacles(request);
+  const next = useNextStep(request, rights);
   // As it was when editing began: what is typed must not replace newer contents, which the user has not seen.
   const [edited, setEdited] = useState<OpenedRequest>();
   const [shown, setShown] = useState<ReadonlySet<string>>(new Set()); // the configs whose differences are drawn
   const noteShown = (key: string) => setShown((all) => (all.has(key) ? all : new Set(all).add(key)));
   const sentBack = request.status === "sent_back" && request.events.findLast(({ what }) => what === "send_back");
   const sources = new Map(request.configs.flatMap(({ source }) => (source ? [[source.commit, source] as const] : [])));
-  const { title, publish_at: at, other_configs: others = 0 } = request;
-  const stuck = request.configs.find((config) => config.lacks_approvers);
+  const { title, other_configs: others = 0 } = request;
+  const reviewers = <Reviewers request={request} mayEdit={rights.mayEdit} />;
+  const box = useRef<HTMLDivElement>(null);
   return (
     <Frame
       name={`${title} · ${request.number}`}
@@ -65,71 +60,60 @@ function Opened({ request }: { request: OpenedRequest }) {
           ))}
         </Group>
       }
-      actions={!edited && <Actions request={request} rights={rights} edit={() => setEdited(request)} />}
+      actions={
+        !edited && (
+          <>
+            {mayComment && request.configs.length > 1 && (
+              <Button variant="default" onClick={() => box.current?.scrollIntoView()}>
+                {t("to_review")}
+              </Button>
+            )}
+            <Actions request={request} rights={rights} next={next} edit={() => setEdited(request)} />
+          </>
+        )
+      }
     >
       {edited ? (
         <Edit request={edited} close={() => setEdited(undefined)} />
       ) : (
         <Stack gap="lg">
-          {at && (
-            <Alert color="blue" py="xs" role="status">
-              <Group gap="sm">
-                {t("scheduled", { time: exactTime(new Date(at)), name: request.scheduled_by ?? "" })}
-                {rights.mayPublish && (
-                  <Button
-                    size="compact-sm"
-                    variant="default"
-                    onClick={() => void unscheduleRequest(request).catch(notifyFailed)}
-                  >
-                    {t("unschedule")}
-                  </Button>
-                )}
-              </Group>
-            </Alert>
-          )}
-          <RequestGray request={request} />
-          {stuck && (
-            <Alert color="yellow" py="xs">
-              {t("too_few_approvers", { key: stuck.key })}
-            </Alert>
-          )}
           {others > 0 && <Text size="sm">{t("unreadable_configs", { count: others })}</Text>}
-          {request.ignored_approvals && (
-            <Text size="sm">{t("ignored", { names: request.ignored_approvals.join(", ") })}</Text>
-          )}
-          {request.status === "open" && obstacles.length > 0 && (
-            <Text size="sm" component="div">
-              {obstacles.map((one) => (
-                <div key={one}>{one}</div>
-              ))}
-            </Text>
-          )}
           {sentBack && (
             <Alert color="caution" py="xs" role="status" title={t("sent_back_by", { name: sentBack.user })}>
               <Said event={sentBack} />
             </Alert>
           )}
           {request.description && <Text style={{ whiteSpace: "pre-wrap" }}>{request.description}</Text>}
-          <Grid gap="xl">
-            <Grid.Col span={{ base: 12, md: 8 }}>
-              <Stack gap="md">
-                <Summary request={request} />
-                {mayComment && (
-                  <ReviewForm
-                    request={request}
-                    rights={rights}
-                    isShown={request.configs.every(({ key, masked }) => masked || shown.has(key))}
-                  />
-                )}
-              </Stack>
-            </Grid.Col>
-            <Grid.Col span={{ base: 12, md: 4 }}>
-              <Reviewers request={request} mayEdit={rights.mayEdit} />
-            </Grid.Col>
-          </Grid>
+          <Summary request={request} />
           {request.configs.map((config) => (
             <ConfigChange key={config.key} request={request} config={config} onShown={() => noteShown(config.key)} />
           ))}
+          <RequestGray request={request} />
+          {isClosed(request) ? (
+            reviewers
+          ) : (
+            <Paper ref={box} withBorder style={{ scrollMarginTop: 72 }}>
+              <Grid gap="xl" p="md">
+                {mayComment && (
+                  <Grid.Col span={{ base: 12, md: 8 }}>
+                    <ReviewForm
+                      request={request}
+                      rights={rights}
+                      next={next}
+                      isShown={request.configs.every(({ key, masked }) => masked || shown.has(key))}
+                    />
+                  </Grid.Col>
+                )}
+                <Grid.Col span={{ base: 12, md: 4 }}>{reviewers}</Grid.Col>
+              </Grid>
+              {request.status === "open" && (
+                <>
+                  <Divider />
+                  <PublishBox request={request} rights={rights} next={next} />
+                </>
+              )}
+            </Paper>
+          )}
           <History request={request} />
         </Stack>
       )}

@@ -1,8 +1,7 @@
 import { Alert, Group, Paper } from "@mantine/core";
-import { useQuery } from "@tanstack/react-query";
 
 import { isClosed, type OpenedRequest } from "../../api/changeRequests";
-import { allGrayQuery, groupsOf, isRollout } from "../../api/gray";
+import { isRollout } from "../../api/gray";
 import { linkTo, parseKey, placeOfConfig } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { Failure } from "../../components/Failure";
@@ -12,6 +11,7 @@ import { useTexts } from "../../i18n";
 import { GrayActions } from "../config/gray/GrayActions";
 import { GraySummary } from "../config/gray/GraySummary";
 import { texts } from "../config/gray/texts";
+import { useGrays } from "./useGrays";
 
 // The gray releases with the contents of a request, or why the latest one was abandoned.
 export function RequestGray({ request }: { request: OpenedRequest }) {
@@ -19,7 +19,7 @@ export function RequestGray({ request }: { request: OpenedRequest }) {
   const may = useMay();
   // Also after the request was sent back: its gray releases go on.
   const mayChange = request.configs.every(({ key }) => may("publish", placeOfConfig(parseKey(key))));
-  const { data = [], error, refetch } = useQuery({ ...allGrayQuery, enabled: request.gray !== undefined });
+  const { grays, error, refetch } = useGrays(request);
   if (!request.gray) {
     const last = request.events.filter(({ what }) => what.startsWith("gray")).at(-1);
     if (isClosed(request) || last?.what !== "gray_abandon" || last.revision !== request.revision) return null;
@@ -30,7 +30,7 @@ export function RequestGray({ request }: { request: OpenedRequest }) {
     );
   }
   if (error) return <Failure error={error} retry={() => void refetch()} />;
-  return groupsOf(data.filter((gray) => gray.change_request === request.number)).map((gray) => (
+  return grays.map((gray) => (
     <Paper key={gray.name} withBorder p="md" component="section" aria-label={t("of_request", { name: gray.name })}>
       <Group justify="space-between" align="start">
         <GraySummary gray={gray} title={t("of_request", { name: gray.name })} />
@@ -47,7 +47,8 @@ export function RequestGray({ request }: { request: OpenedRequest }) {
                 {t("change")}
               </ButtonLink>
             )}
-            <GrayActions gray={gray} />
+            {/* Other gray releases are promoted by publishing the request. */}
+            <GrayActions gray={gray} withPromote={isRollout(gray)} />
           </Group>
         )}
       </Group>

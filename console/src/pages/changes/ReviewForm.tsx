@@ -3,19 +3,34 @@ import { Alert, Button, Group, Text, Textarea } from "@mantine/core";
 import { getHotkeyHandler } from "@mantine/hooks";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { reviewRequest, updateRequest, type OpenedRequest, type useRequestRights } from "../../api/changeRequests";
+import { reviewRequest, updateRequest, type OpenedRequest, type RequestRights } from "../../api/changeRequests";
 import { useUser } from "../../api/session";
 import { Failure } from "../../components/Failure";
 import { useTexts } from "../../i18n";
+import { variantOf, type Step } from "./nextStep";
 import { texts } from "./texts";
 
+// The user who created an access key counts as an author of what the key writes.
+function isAuthorByKey({ author, authors, configs, events }: OpenedRequest, user: string) {
+  const editors = events.filter(({ what }) => what === "update").map((event) => event.user);
+  const writers = [author, ...configs.map((config) => config.author), ...editors];
+  return !writers.includes(user) && authors.some((name) => name.startsWith("key:"));
+}
+
+interface ApproveProps {
+  revision: number;
+  isReady: boolean;
+  next: Step;
+  approve: () => void;
+}
+
 // The page follows the request: an approval is of contents that the user has had time to read.
-function Approve({ revision, isReady, approve }: { revision: number; isReady: boolean; approve: () => void }) {
+function Approve({ revision, isReady, next, approve }: ApproveProps) {
   const t = useTexts(texts);
   const [seen, setSeen] = useState(revision);
   return (
     <>
-      <Button color="teal" disabled={revision !== seen || !isReady} onClick={approve}>
+      <Button variant={variantOf("approve", next)} disabled={revision !== seen || !isReady} onClick={approve}>
         {t("approve")}
       </Button>
       {revision !== seen && (
@@ -34,11 +49,12 @@ function Approve({ revision, isReady, approve }: { revision: number; isReady: bo
 
 interface Props {
   request: OpenedRequest; // not closed
-  rights: ReturnType<ReturnType<typeof useRequestRights>>;
+  rights: RequestRights;
+  next: Step;
   isShown: boolean; // all differences are on the page
 }
 
-export function ReviewForm({ request, rights, isShown }: Props) {
+export function ReviewForm({ request, rights, next, isShown }: Props) {
   const t = useTexts(texts);
   const client = useQueryClient();
   const { name: user } = useUser();
@@ -72,15 +88,19 @@ export function ReviewForm({ request, rights, isShown }: Props) {
       {send.error && <Failure error={send.error} />}
       <Group justify="flex-end" mt="xs" gap="xs">
         {!isSentBack && (request.authors.includes(user) || rights.lacksReveal) && (
-          <Text size="sm" c="dimmed" mr="auto">
-            {t(rights.lacksReveal ? "lacks_reveal" : "own")}
+          <Text size="sm" c="dimmed" flex="1 1 200px">
+            {t(rights.lacksReveal ? "lacks_reveal" : isAuthorByKey(request, user) ? "own_key" : "own")}
           </Text>
         )}
-        <Button variant="default" disabled={!mayComment} onClick={() => send.mutate("comment")}>
+        <Button variant={variantOf("comment", next)} disabled={!mayComment} onClick={() => send.mutate("comment")}>
           {t("comment")}
         </Button>
         {isSentBack && rights.mayEdit && (
-          <Button disabled={send.isPending} onClick={() => send.mutate("ask_again")}>
+          <Button
+            variant={variantOf("ask_again", next)}
+            disabled={send.isPending}
+            onClick={() => send.mutate("ask_again")}
+          >
             {t("ask_again")}
           </Button>
         )}
@@ -92,6 +112,7 @@ export function ReviewForm({ request, rights, isShown }: Props) {
         {rights.mayApprove && (
           <Approve
             revision={request.revision}
+            next={next}
             isReady={isShown && !send.isPending}
             approve={() => send.mutate("approve")}
           />

@@ -24,7 +24,7 @@ function Choose({ request, close }: { request: OpenedRequest; close: () => void 
         <Button size="xs" variant="default" onClick={close}>
           {t("cancel")}
         </Button>
-        <Button size="xs" onClick={() => save.mutate()} loading={save.isPending}>
+        <Button size="xs" variant="light" onClick={() => save.mutate()} loading={save.isPending}>
           {t("ask_reviewers")}
         </Button>
       </Group>
@@ -53,7 +53,9 @@ export function Reviewers({ request, mayEdit }: { request: OpenedRequest; mayEdi
   return (
     <Stack component="section" aria-label={t("reviewers")} gap="xs">
       <Group justify="space-between">
-        <Title order={2}>{t("reviewers")}</Title>
+        <Title order={2} fz="sm">
+          {t("reviewers")}
+        </Title>
         {mayEdit && request.status === "open" && possible.length > 0 && !isChoosing && (
           <Button size="compact-sm" variant="default" onClick={() => setChoosing(true)}>
             {t("choose_reviewers")}

@@ -12,6 +12,17 @@ function Value({ text }: { text: string | undefined }) {
   return text === undefined ? t("no_value") : <Code>{text || '""'}</Code>;
 }
 
+// Scrolls to the diff of a config.
+function Jump({ to }: { to: string }) {
+  const { app, cluster, name } = parseKey(to);
+  return (
+    <Anchor component="button" size="sm" onClick={() => document.getElementById(to)?.scrollIntoView()}>
+      <ApplicationName name={app} /> / {cluster !== "default" && `${cluster} / `}
+      {name}
+    </Anchor>
+  );
+}
+
 // The values of a moved list item or document are its old and its new key.
 const isMove = (key: string, after: string | undefined) => after === key && /\d[\])]$/.test(key);
 
@@ -32,7 +43,7 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
       {summary && summary.keys.length > 0 && (
         <div>
           <Spoiler maxHeight={208} {...folding}>
-            {summary.keys.map(({ key, before, after, configs: count }, index) => (
+            {summary.keys.map(({ key, before, after, config, configs: count }, index) => (
               <Text key={index} size="sm" py={2} style={{ overflowWrap: "anywhere" }}>
                 <b className="mono">{key}</b>{" "}
                 {isMove(key, after) ? (
@@ -44,7 +55,14 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
                     <Value text={before} /> → <Value text={after} />
                   </>
                 )}{" "}
-                {hasMany && t("in_configs", { count })}
+                {hasMany &&
+                  (config ? (
+                    <>
+                      {t("in_config")} <Jump to={config} />
+                    </>
+                  ) : (
+                    t("in_configs", { count })
+                  ))}
               </Text>
             ))}
             {summary.more_keys > 0 && <Text size="sm">{t("more_keys", { count: summary.more_keys })}</Text>}
@@ -60,19 +78,10 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
         <Spoiler maxHeight={110} {...folding}>
           <Group component="ul" aria-label={t("configs")} gap="4px 20px" m={0} p={0} style={{ listStyle: "none" }}>
             {configs.map((config) => {
-              const { app, cluster, name } = parseKey(config.key);
               const count = unresolved.filter(({ key }) => key === config.key).length;
               return (
                 <Box component="li" key={config.key} mih={24} lh="22px">
-                  <Anchor
-                    component="button"
-                    size="sm"
-                    onClick={() => document.getElementById(config.key)?.scrollIntoView()}
-                  >
-                    <ApplicationName name={app} /> / {cluster !== "default" && `${cluster} / `}
-                    {name}
-                  </Anchor>{" "}
-                  {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
+                  <Jump to={config.key} /> {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
                   {count > 0 && <Badge color="caution">{t("unresolved", { count })}</Badge>}
                 </Box>
               );

@@ -1,4 +1,4 @@
-import { approvalsGiven, configsOf, type OpenedRequest } from "../../api/changeRequests";
+import { configsOf, type OpenedRequest } from "../../api/changeRequests";
 import { useRules } from "../../api/rules";
 import { exactTime } from "../../components/Time";
 import { useTexts } from "../../i18n";
@@ -8,15 +8,9 @@ import { texts } from "./texts";
 export function useObstacles(request: OpenedRequest): string[] {
   const t = useTexts(texts);
   const { frozenUntil } = useRules()(request.environment, ...configsOf(request));
-  const { environment, approvals_needed: needed } = request;
-  const given = approvalsGiven(request);
+  const { environment, approvals, approvals_missing: count = 0 } = request;
   return [
-    given < needed &&
-      t(request.approvals.length > given ? "part_lacks_approvals" : "lacks_approvals", {
-        environment,
-        count: needed,
-        given,
-      }),
+    count > 0 && t(approvals.length > 0 ? "lacks_more_approvals" : "lacks_approvals", { count }),
     frozenUntil && t("is_frozen", { environment, time: exactTime(new Date(frozenUntil)) }),
     request.configs.some((config) => config.outdated) && t("is_outdated"),
   ].filter((one) => typeof one === "string");

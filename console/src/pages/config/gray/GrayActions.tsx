@@ -2,7 +2,7 @@ import { useState } from "react";
 import { Button } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { abandonGray, isRollout, promoteGray, putGray, type Gray } from "../../../api/gray";
+import { abandonGray, awaitsPromotion, isRollout, promoteGray, putGray, type Gray } from "../../../api/gray";
 import { inApplication, parseKey } from "../../../api/keys";
 import { useRules } from "../../../api/rules";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
@@ -11,7 +11,7 @@ import { useTexts } from "../../../i18n";
 import { texts } from "./texts";
 
 // Pause, abandon and promote. They also apply to the other gray releases of its group.
-export function GrayActions({ gray }: { gray: Gray }) {
+export function GrayActions({ gray, withPromote = true }: { gray: Gray; withPromote?: boolean }) {
   const t = useTexts(texts);
   const client = useQueryClient();
   const [asked, setAsked] = useState<"promote" | "abandon">();
@@ -19,7 +19,6 @@ export function GrayActions({ gray }: { gray: Gray }) {
   // Where steps are required, only a rollout that the leader has paused leaves the decision to a person.
   const { steps: required } = useRules()(key.env, inApplication(key));
   const mayPromote = !required || (isRollout(gray) && gray.held && Boolean(gray.problem));
-  const isTested = gray.instances > 0 && gray.states.refused + gray.states.lost === 0 && !gray.problem;
   const show = () => client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
 
   const promote = useMutation({
@@ -54,7 +53,7 @@ export function GrayActions({ gray }: { gray: Gray }) {
           {t("abandon")}
         </Button>
       </ConfirmPopover>
-      {mayPromote && (
+      {withPromote && mayPromote && (
         <ConfirmPopover
           opened={asked === "promote"}
           close={() => setAsked(undefined)}
@@ -63,11 +62,7 @@ export function GrayActions({ gray }: { gray: Gray }) {
           act={() => promote.mutate()}
           isBusy={promote.isPending}
         >
-          <Button
-            size="xs"
-            variant={isTested && !gray.steps?.then_promote ? "filled" : "default"}
-            onClick={() => setAsked("promote")}
-          >
+          <Button size="xs" variant={awaitsPromotion(gray) ? "filled" : "default"} onClick={() => setAsked("promote")}>
             {t("promote")}
           </Button>
         </ConfirmPopover>
