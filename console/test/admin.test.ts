@@ -82,10 +82,10 @@ test("a new user's password is shown once, and can be changed by its owner", asy
   await page.keyboard.press("Control+k");
   await page.getByRole("dialog").getByRole("combobox").fill("new user");
   await page.getByRole("option", { name: "New user" }).click();
-  await page.getByLabel("User name").fill("wang");
+  await page.getByLabel("Username").fill("wang");
   await page.keyboard.press("Enter");
   const made =
-    (await page.getByRole("status").filter({ hasText: "Password of wang" }).locator(".mono").textContent()) ?? "";
+    (await page.getByRole("status").filter({ hasText: "Password for wang" }).locator(".mono").textContent()) ?? "";
   await console.node.logIn("wang", made);
   assert.equal(await page.getByRole("combobox", { name: "Role" }).inputValue(), "Viewer");
   await page.getByRole("button", { name: "Done" }).click();
@@ -111,14 +111,14 @@ test("a second new password does not replace the first one", async () => {
   const page = await console.open("/access");
   for (const name of ["chen", "guo"]) {
     await page.getByRole("button", { name: `Actions for ${name}` }).click();
-    await page.getByRole("menuitem", { name: "New password" }).click();
-    await page.getByText(`Password of ${name}`).waitFor();
+    await page.getByRole("menuitem", { name: "Reset password" }).click();
+    await page.getByText(`Password for ${name}`).waitFor();
   }
-  const ofChen = page.getByRole("status").filter({ hasText: "Password of chen" });
+  const ofChen = page.getByRole("status").filter({ hasText: "Password for chen" });
   await console.node.logIn("chen", (await ofChen.locator(".mono").textContent()) ?? "");
   await ofChen.getByRole("button", { name: "Done" }).click();
   await ofChen.waitFor({ state: "detached" });
-  await page.getByText("Password of guo").waitFor();
+  await page.getByText("Password for guo").waitFor();
 });
 
 test("a user who is locked after wrong passwords is marked, and can be unlocked", async () => {
@@ -199,7 +199,7 @@ test("the audit log shows refused requests with their user and reason", async ()
   const viewers = await console.node.logIn("viewer", password);
   await assert.rejects(console.node.ask("PUT", "configs/prod/shop/default/application.yaml", "port: 1\n", viewers));
   const page = await console.open("/audit?actor=viewer");
-  await page.getByRole("row", { name: /No permission/ }).click();
+  await page.getByRole("row", { name: /Permission denied/ }).click();
   await page.getByText('viewer may not publish in environment "prod"').waitFor();
 
   // The filter is in the address.
@@ -270,7 +270,7 @@ test("markup in names is shown as text", async () => {
   const page = await console.open("/access");
   await page.getByText("<img src=x").first().waitFor();
   await page.goto(`${console.url}/console/audit?target=li`);
-  await page.getByRole("row", { name: /Change user/ }).click();
+  await page.getByRole("row", { name: /Update user/ }).click();
   await page.getByText("<img src=x").waitFor();
   assert.equal(await page.locator("img[src=x]").count(), 0);
   assert.notEqual(await page.title(), "run");
@@ -278,7 +278,7 @@ test("markup in names is shown as text", async () => {
 
 test("a team gets a member, a role, an application and a rule on its page", async () => {
   const page = await console.open("/access?tab=teams");
-  await page.getByRole("textbox", { name: "Name of a new team" }).fill("mail");
+  await page.getByRole("textbox", { name: "New team name" }).fill("mail");
   await page.getByRole("button", { name: "New team" }).click();
   const section = (name: string) => page.getByRole("region", { name, exact: true });
   await section("Members").getByRole("textbox", { name: "Group" }).fill("postmasters");

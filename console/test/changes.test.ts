@@ -26,8 +26,8 @@ test("one proposes, another comments on a line, sends back, approves and publish
   await annas.locator(".cm-line", { hasText: "size: 10" }).click();
   await annas.keyboard.press("End");
   await annas.keyboard.type("0");
-  await annas.getByRole("button", { name: "Request change" }).click();
-  await annas.getByText("Changes in prod require the approval of 1 other user.").waitFor();
+  await annas.getByRole("button", { name: "Propose change" }).click();
+  await annas.getByText("Changes in prod need 1 approval.").waitFor();
   await annas.getByRole("textbox", { name: "Title" }).fill("Raise pool size");
   await annas.getByRole("button", { name: "Open a change request" }).click();
   await annas.getByRole("heading", { level: 1, name: "Raise pool size" }).waitFor();
@@ -41,13 +41,13 @@ test("one proposes, another comments on a line, sends back, approves and publish
   await bens.getByRole("textbox", { name: "Comment on application.yaml" }).and(bens.locator(":focus")).waitFor();
   await bens.keyboard.type("why 100?");
   await bens.keyboard.press("Control+Enter");
-  await bens.getByRole("article", { name: "Comment of ben" }).waitFor();
+  await bens.getByRole("article", { name: "Comment by ben" }).waitFor();
   assert.deepEqual(await violations(bens), []);
   await bens.getByRole("textbox", { name: "Review", exact: true }).fill("50 is enough");
-  await bens.getByRole("button", { name: "Send back" }).click();
-  await bens.getByText("Sent back").first().waitFor(); // a page that misses this asks him to review again
+  await bens.getByRole("button", { name: "Request changes" }).click();
+  await bens.getByText("Changes requested").first().waitFor(); // a page that misses this asks him to review again
 
-  await annas.getByText("Sent back").first().waitFor();
+  await annas.getByText("Changes requested").first().waitFor();
   await annas.getByRole("button", { name: "Edit" }).click();
   await annas.locator(".cm-line", { hasText: "size: 100" }).click();
   await annas.keyboard.press("End");
@@ -88,10 +88,10 @@ test("an approved request is published for some instances first, then for all", 
   const dialog = page.getByRole("dialog");
   await page.getByRole("button", { name: "Publish" }).click();
   await dialog.getByText("Some instances", { exact: true }).click();
-  await dialog.getByRole("textbox", { name: "Share in percent" }).fill("50");
+  await dialog.getByRole("textbox", { name: "Percentage of instances" }).fill("50");
   assert.deepEqual(await violations(page), []);
   await dialog.getByRole("button", { name: "Publish" }).click();
-  await page.getByRole("region", { name: "Gray release canary" }).getByText("50 % of the instances").waitFor();
+  await page.getByRole("region", { name: "Gray release canary" }).getByText("50% of instances").waitFor();
   assert.doesNotMatch(await live(), /size: 60\n/);
 
   await page.getByRole("button", { name: "Publish" }).click();
@@ -107,8 +107,8 @@ test("an administrator publishes in an emergency, and says why", async () => {
   await page.locator(".cm-line", { hasText: "wait: 5" }).click();
   await page.keyboard.press("End");
   await page.keyboard.type("0");
-  await page.getByRole("button", { name: "Request change" }).click();
-  await page.getByRole("button", { name: "Publish in an emergency" }).click();
+  await page.getByRole("button", { name: "Propose change" }).click();
+  await page.getByRole("button", { name: "Emergency publish" }).click();
   await page.getByRole("textbox", { name: "Why is this an emergency?" }).fill("the shop is down");
   await page.keyboard.press("Enter");
   await eventually("it is live", async () => /wait: 50\n/.test(await live()));
@@ -165,7 +165,7 @@ test("the diff comes first, and the only main button is the next step", async (t
   assert.ok(diff && button && diff.y + diff.height < button.y);
 
   await page.getByRole("textbox", { name: "Review", exact: true }).fill("Why?");
-  await page.getByRole("button", { name: "Send back" }).click();
+  await page.getByRole("button", { name: "Request changes" }).click();
   await mainIs("Request another review");
   await node.ask("PUT", `change-requests/${number}`, {});
   await page.getByRole("button", { name: "Approve" }).click();

@@ -114,7 +114,7 @@ test("a roll back shows what it changes, is stopped by another publish, and can 
 
   await justBefore(page, "POST", "/v1/releases/", () => node.publish(key, settings(2222, 20)));
   await page.getByRole("button", { name: "Roll back prod to release 1" }).click();
-  await page.getByRole("alert").getByText("admin has published release 3 in the meantime").waitFor();
+  await page.getByRole("alert").getByText("admin published release 3 in the meantime").waitFor();
   await page.locator(".cm-merge-a").getByText("port: 2222").waitFor();
   assert.equal(await published(key), settings(2222, 20));
 

@@ -111,7 +111,7 @@ test("two people edit at once: what is on different lines is joined, for the sam
   await anna.keyboard.type("1");
   await publish(anna);
   await publishTo(anna, "staging");
-  await ben.getByText("anna has published release 2 in the meantime.").waitFor();
+  await ben.getByText("anna published release 2 while you were editing.").waitFor();
   await publish(ben);
   await publishTo(ben, "staging");
   await becomesLive(key, yaml.replace("8080", "80801").replace("10", "100"));
@@ -123,7 +123,7 @@ test("two people edit at once: what is on different lines is joined, for the sam
   await anna.keyboard.type("-a");
   await publish(anna);
   await publishTo(anna, "staging");
-  await ben.getByText("anna has published release 4 in the meantime.").waitFor();
+  await ben.getByText("anna published release 4 while you were editing.").waitFor();
   await publish(ben);
   for (const side of ["  name: shop", "  name: shop-a", "  name: shop-b"])
     await ben.locator("pre").getByText(side, { exact: true }).waitFor();
@@ -159,7 +159,7 @@ test("a publish waits for a node that is away, and for a new login", async () =>
   await page.keyboard.type("1");
   await publish(page);
   await publishTo(page, "dev");
-  await page.getByText("The config is published as soon as one does.").waitFor();
+  await page.getByText("The config will be published as soon as one does.").waitFor();
   await node.start();
   await page.getByText("Release 2 is live in dev.").waitFor();
   assert.equal(await live(key), yaml.replace("8080", "80801"));
@@ -169,7 +169,7 @@ test("a publish waits for a node that is away, and for a new login", async () =>
   await publish(page);
   await page.context().clearCookies();
   await page.locator("button[type=submit]", { hasText: "Publish to dev" }).dispatchEvent("click"); // the dialog may be there already
-  const login = page.getByRole("dialog", { name: "Your login has expired" });
+  const login = page.getByRole("dialog", { name: "Your session has expired" });
   await login.getByRole("textbox", { name: "Password" }).fill("a password of ben");
   await login.getByRole("button", { name: "Log in" }).click();
   await page.getByText("Release 3 is live in dev.").waitFor();
@@ -188,7 +188,7 @@ test("what was typed is there again after the page was closed; that of a secret 
   await page.locator(".cm-line", { hasText: "port: 80801" }).waitFor();
   await page
     .getByRole("status")
-    .filter({ hasText: "You typed this earlier" })
+    .filter({ hasText: "These are your earlier edits" })
     .getByRole("button", { name: "Discard" })
     .click();
   await page.locator(".cm-line", { hasText: /port: 8080$/ }).waitFor();
@@ -222,13 +222,15 @@ test("without permission, the text of a secret config is hidden, and can be repl
   await node.publish(key, "password=hunter2\n", "secret=true");
   await node.publish(key, "password=hunter3\n");
   const veras = await console.open(pageOf(key), { username: "vera", password: "a password of vera" });
-  await veras.getByText("*** replaces the text of this secret config, which you have no permission to see.").waitFor();
+  await veras
+    .getByText("This config is secret. You do not have permission to view it, so it appears as ***.")
+    .waitFor();
   assert.equal(await veras.getByRole("button", { name: "Reveal" }).count(), 0);
   await veras.getByRole("tab", { name: "History" }).click();
-  await veras.getByText("You have no permission to see its text.").waitFor();
+  await veras.getByText("You do not have permission to view its content.").waitFor();
 
   const annas = await console.open(pageOf(key), { username: "anna", password: "a password of anna" });
-  await annas.getByText("To publish a new text, replace *** with the complete text.").waitFor();
+  await annas.getByText("To publish a new release, replace *** with the full content.").waitFor();
   await annas.getByRole("button", { name: "More actions" }).click();
   await annas.getByRole("menuitem", { name: "Download" }).waitFor();
   assert.equal(await annas.getByRole("menuitem", { name: "Mark as not secret" }).count(), 0);
@@ -255,16 +257,16 @@ test("two tabs with one config have one text, until it is published in one of th
   await one.locator(".cm-line", { hasText: "size: 100" }).waitFor();
   await two.close({ runBeforeUnload: true });
   await one.reload();
-  await one.getByText("You typed this earlier").waitFor();
+  await one.getByText("These are your earlier edits").waitFor();
 
   const three = await console.openIn(one.context(), pageOf(key));
-  await three.getByText("You typed this earlier").waitFor();
+  await three.getByText("These are your earlier edits").waitFor();
   await publish(one);
   await publishTo(one, "dev");
   await becomesLive(key, yaml.replace("8080", "80801").replace("10", "100"));
   await three.getByText("Not saved").waitFor({ state: "hidden" });
   await three.locator(".cm-line", { hasText: "size: 100" }).waitFor();
-  await three.getByText("You typed this earlier").waitFor({ state: "hidden" });
+  await three.getByText("These are your earlier edits").waitFor({ state: "hidden" });
 });
 
 test("the table changes one value, and leaves every other byte as it was", async () => {
@@ -304,7 +306,7 @@ test("a new config begins with an empty text; a deleted one can be restored", as
   await publishTo(page, "test");
   await page.getByText("Release 1 is live in test.").waitFor();
   await node.ask("DELETE", `configs/${key}`);
-  await page.getByText("admin has deleted this config.").waitFor();
+  await page.getByText("admin deleted this config.").waitFor();
   await page.getByRole("button", { name: "Restore" }).click();
   await page.getByRole("button", { name: "Roll back test to release 1" }).click();
   await becomesLive(key, "a: 1");
@@ -322,7 +324,7 @@ test("a viewer sees the team, which can grant more; markup is text", async () =>
   const page = await console.open(pageOf(key), { username: "vera", password: "a password of vera" });
   await page.getByRole("heading", { level: 1, name: markup }).waitFor();
   await page.locator(".cm-line", { hasText: "<script>" }).waitFor();
-  await page.getByText(`An administrator of the team ${markup}`).waitFor();
+  await page.getByText(`Ask an administrator of team ${markup}`).waitFor();
   assert.equal(await page.getByRole("button", { name: "Publish", exact: true }).count(), 0);
   assert.doesNotMatch(await page.title(), /^hacked$/);
 });
@@ -360,7 +362,7 @@ test("the editor offers each action once, and its tabs fit in one row beside a p
   });
   await page.locator(".cm-line", { hasText: "pool" }).click();
   await page.keyboard.type("0");
-  await page.getByRole("button", { name: "Request change" }).click();
+  await page.getByRole("button", { name: "Propose change" }).click();
   await page.getByRole("textbox", { name: "Title" }).waitFor();
   for (const text of ["History", "Save draft"])
     assert.equal(await page.getByText(text, { exact: true }).count(), 1, text);

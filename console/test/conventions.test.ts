@@ -34,8 +34,8 @@ test("a failure is red, but production, emergencies and old values are not", asy
   const page = await console.open("/apps/shop/prod/default/a.yaml");
   await page.locator(".cm-line", { hasText: "pool" }).click();
   await page.keyboard.type("0");
-  await page.getByRole("button", { name: "Request change" }).click();
-  await page.getByRole("button", { name: "Publish in an emergency" }).click();
+  await page.getByRole("button", { name: "Propose change" }).click();
+  await page.getByRole("button", { name: "Emergency publish" }).click();
   await page.getByRole("textbox", { name: "Why is this an emergency?" }).fill("the shop is down");
   assert.deepEqual(await redTexts(page), []);
   await page.keyboard.press("Enter");

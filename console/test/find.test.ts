@@ -127,7 +127,7 @@ test("a search says that it has left out the secret contents", async () => {
   const page = await console.open("/search");
   await page.route(/\/v1\/configs\?/, (route) => route.fulfill({ json: { items: [], skips_secrets: true } }));
   await page.getByRole("textbox", { name: "Search configs" }).fill("hunter");
-  await page.getByText("To search the contents of secret configs too, select an application.").waitFor();
+  await page.getByText("To search inside secret configs too, select an application.").waitFor();
 });
 
 test("what is secret is found, and not shown", async () => {
@@ -157,7 +157,7 @@ test("a config says how many instances read it only when the node has answered",
   await page.goto(`${console.url}/console/apps/shop/dev/default/unread.txt`);
   const answer = await asked;
   await page.getByText("Release 1").first().waitFor();
-  assert.equal(await page.getByText("No instance reads it.").count(), 0);
+  assert.equal(await page.getByText("No instances are reading it.").count(), 0);
   await answer();
-  await page.getByText("No instance reads it.").waitFor();
+  await page.getByText("No instances are reading it.").waitFor();
 });

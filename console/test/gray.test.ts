@@ -21,16 +21,16 @@ test("the config, its application and the list show a gray release, and its inst
 
   const page = await console.open("/apps/shop");
   await page.getByRole("img", { name: "gray release canary" }).click();
-  await page.getByText("2 have release 1 · 1 has canary (100 % of blue)").waitFor();
-  await page.getByRole("link", { name: "Show the gray release" }).waitFor();
+  await page.getByText("2 have release 1 · 1 has canary (100% of blue)").waitFor();
+  await page.getByRole("link", { name: "View gray release" }).waitFor();
   assert.deepEqual(await violations(page), []);
 
   const list = await console.open("/gray");
-  await list.getByText("canary (100 % of blue) · 1 instance").waitFor();
+  await list.getByText("canary (100% of blue) · 1 instance").waitFor();
   await list.getByRole("link", { name: "shop / application.yaml" }).click();
   await list.getByRole("button", { name: "Promote to all" }).click();
   await list.getByRole("dialog").getByRole("button", { name: "Promote to all" }).click();
-  await list.getByText("1 of 3 instances have it").waitFor(); // none of them has asked again
+  await list.getByText("Live on 1 of 3 instances").waitFor(); // none of them has asked again
 });
 
 test("with approvals, a gray release for one host starts from a change request, and is abandoned there", async () => {
@@ -54,16 +54,16 @@ test("with approvals, a gray release for one host starts from a change request, 
   await dialog.getByText("Some instances", { exact: true }).click();
   await dialog.getByRole("combobox", { name: "Addresses" }).fill("10.0.0.7");
   await page.keyboard.press("Enter");
-  const percent = dialog.getByRole("textbox", { name: "Share in percent" });
+  const percent = dialog.getByRole("textbox", { name: "Percentage of instances" });
   assert.equal(await percent.inputValue(), "100", "a tenth of one host would be no instance");
   await percent.fill("10");
-  await dialog.getByRole("switch", { name: "Increase the share in steps" }).check();
+  await dialog.getByRole("switch", { name: "Widen in automatic steps" }).check();
   await dialog.getByRole("button", { name: "Publish" }).click();
 
   const gray = page.getByRole("region", { name: "Gray release canary" });
-  for (const text of ["10.0.0.7", "50 %", "Started by ben, content by admin"]) await gray.getByText(text).waitFor();
+  for (const text of ["10.0.0.7", "50%", "Started by ben, content by admin"]) await gray.getByText(text).waitFor();
   assert.deepEqual(await violations(page), []);
   await gray.getByRole("button", { name: "Abandon" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Abandon" }).click();
-  await page.getByText("The gray release of these contents was abandoned").waitFor();
+  await page.getByText("The gray release of this change was abandoned").waitFor();
 });

@@ -76,7 +76,7 @@ test("going back abandons a newer gray release, and names the shared config that
   await node.publish("dev/application/default/application.yaml", "level: debug\n");
   await node.ask("PUT", `gray/${key}?gray=canary`, { content: "timeout: 11\n", percent: 50 });
   const page = await console.open("/?environment=dev&application=mail");
-  await page.getByRole("button", { name: "Back to a time" }).click();
+  await page.getByRole("button", { name: "Restore to a point in time" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByText("Revision", { exact: true }).click();
   await dialog.getByRole("textbox", { name: "Revision" }).fill(String(revision));

@@ -16,7 +16,7 @@ test("a shared address leads to its page after the login", async () => {
   const context = await newContext(console.browser);
   const page = await context.newPage();
   await page.goto(`${console.url}/console/search?q=port`);
-  await page.getByLabel("User name").fill("admin");
+  await page.getByLabel("Username").fill("admin");
   await page.getByRole("textbox", { name: "Password" }).fill("wrong");
   await page.getByRole("button", { name: "Log in" }).click();
   await page.getByRole("alert").waitFor();
@@ -44,7 +44,7 @@ test("a page never acts as another user who has logged in on another tab", async
   const other = await console.openIn(page.context(), "/apps");
   await other.getByRole("button", { name: "Account: 王芳" }).click();
   await other.getByRole("menuitem", { name: "Log out" }).click();
-  await other.getByRole("textbox", { name: "User name" }).fill("anna");
+  await other.getByRole("textbox", { name: "Username" }).fill("anna");
   await other.getByRole("textbox", { name: "Password" }).fill("a password of anna");
   await other.getByRole("button", { name: "Log in" }).click();
   await other.getByRole("button", { name: "Account: anna" }).waitFor();

@@ -59,11 +59,11 @@ test("another node leads, one is lost, and removed", async () => {
   await row(3).getByText("up to date").waitFor();
 
   await nodes[2]?.stop("SIGKILL");
-  await page.getByText("Node 3 does not respond").waitFor();
+  await page.getByText("Node 3 is not responding").waitFor();
   await row(3).getByText("no response").waitFor();
 
   const charts = page.getByRole("region", { name: "The last hour" });
-  const incomplete = charts.getByText("Incomplete: node 3 did not answer.");
+  const incomplete = charts.getByText("Incomplete: node 3 did not respond.");
   await charts.getByRole("combobox", { name: "Nodes in the charts" }).click();
   await page.getByRole("option", { name: "Node 3" }).click();
   await incomplete.waitFor();
@@ -72,8 +72,8 @@ test("another node leads, one is lost, and removed", async () => {
   await incomplete.waitFor({ state: "hidden" });
 
   const instances = await console.open("/instances");
-  await instances.getByText("Incomplete: node 3 did not answer.").waitFor();
-  assert.equal(await instances.getByText("No instance reads this").count(), 0);
+  await instances.getByText("Incomplete: node 3 did not respond.").waitFor();
+  assert.equal(await instances.getByText("No instances are reading this").count(), 0);
   await instances.close();
 
   await page.getByRole("button", { name: "Actions for Node 3" }).click();

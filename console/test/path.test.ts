@@ -16,7 +16,7 @@ test("nothing leaves the path, from the login to the logout", async (context) =>
   const page = await (await newContext(console.browser)).newPage();
   page.setDefaultTimeout(TIMEOUT);
   await page.goto(`${gateway.url}/`);
-  await page.getByLabel("User name").fill("admin");
+  await page.getByLabel("Username").fill("admin");
   await page.getByRole("textbox", { name: "Password" }).fill(console.node.password);
   await page.keyboard.press("Enter");
   await page.getByRole("navigation").first().waitFor();
@@ -47,6 +47,6 @@ test("nothing leaves the path, from the login to the logout", async (context) =>
 
   await page.getByRole("button", { name: /^Account/ }).click();
   await page.getByRole("menuitem", { name: "Log out" }).click();
-  await page.getByLabel("User name").waitFor();
+  await page.getByLabel("Username").waitFor();
   assert.deepEqual(gateway.outside, []);
 });

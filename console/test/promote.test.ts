@@ -24,11 +24,11 @@ test("after a publish the config is promoted; addresses stay, and a later change
   await page.getByRole("button", { name: "Promote to staging" }).click();
 
   const row = (key: string) => page.getByRole("dialog").getByRole("group", { name: key, exact: true });
-  await row("nodes").getByText("Stays as in staging").waitFor();
-  await row("pool").getByText("admin changed this in staging after the source").waitFor();
+  await row("nodes").getByText("Keeps its value in staging").waitFor();
+  await row("pool").getByText("admin changed this in staging more recently than the source").waitFor();
   assert.deepEqual(await violations(page), []);
   await row("pool").getByRole("button", { name: "Always keep this key" }).click();
-  await row("pool").getByText("Stays as in staging").waitFor();
+  await row("pool").getByText("Keeps its value in staging").waitFor();
   await row("docs").getByRole("checkbox").click();
   await row("docs").getByRole("checkbox", { checked: true }).waitFor();
 

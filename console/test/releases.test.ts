@@ -33,7 +33,7 @@ test("a changed text goes to some instances first, and then to all", async () =>
   await opened.getByRole("button", { name: "Publish", exact: true }).click();
   await opened.getByRole("button", { name: "To some instances first" }).click();
   const form = opened.getByRole("form", { name: "Start a gray release" });
-  await form.getByRole("textbox", { name: "Share in percent" }).fill("100");
+  await form.getByRole("textbox", { name: "Percentage of instances" }).fill("100");
   await form.getByRole("combobox", { name: "Labels" }).fill("blue");
   await opened.keyboard.press("Enter");
   await form.getByRole("button", { name: "Start a gray release" }).click();
@@ -68,7 +68,7 @@ test("what is typed in a form stays when another user changes the gray release o
   const comment = blue.getByRole("textbox", { name: "Comment" });
   await comment.fill("after the sale");
   await node.ask("PUT", `gray/${key}?gray=blue`, { percent: 30 });
-  await blue.getByText("30 % of the instances").waitFor();
+  await blue.getByText("30% of instances").waitFor();
   await blue.getByRole("button", { name: "Save" }).click();
   await blue.getByRole("alert").getByText("has changed since revision").waitFor();
   assert.equal(await comment.inputValue(), "after the sale");
@@ -109,7 +109,7 @@ test("the form of a gray release stays while one edits the config, and does not 
   await form.locator(".cm-content").click();
   await opened.keyboard.type("mine");
   await changeConfig("third");
-  await form.getByText("The text of the config has changed").waitFor();
+  await form.getByText("The config’s text has changed").waitFor();
   await form.locator(".cm-line", { hasText: "mine" }).waitFor();
   await form.getByRole("button", { name: "Use the new text" }).click();
   await form.locator(".cm-line", { hasText: "third" }).waitFor();
@@ -118,7 +118,7 @@ test("the form of a gray release stays while one edits the config, and does not 
 test("a schema is proposed, completes keys, and stops what does not satisfy it", async () => {
   const opened = await console.open(`${page}?tab=schema`);
   await opened.getByRole("button", { name: "Add a schema" }).click();
-  await opened.getByRole("button", { name: "Propose from published configs" }).click();
+  await opened.getByRole("button", { name: "Generate from published configs" }).click();
   await opened.locator(".cm-line", { hasText: '"pool"' }).first().waitFor();
   await opened.getByRole("button", { name: "Check" }).click();
   await opened.getByText("1 published config checked: no problems.").waitFor();
@@ -214,14 +214,14 @@ test("a subscription is tested, and shows what was sent", async () => {
     await opened.getByRole("textbox", { name: "Name" }).fill("shop-team");
     await opened.getByRole("textbox", { name: "Address" }).fill(`http://127.0.0.1:${port}/hook`);
     await opened.getByRole("button", { name: "Add", exact: true }).click();
-    await opened.getByText("Copy the secret of shop-team now").waitFor();
+    await opened.getByText("Copy the secret for shop-team now").waitFor();
     await opened.getByRole("button", { name: "I have copied it" }).click();
     await opened.getByRole("button", { name: "Actions for shop-team" }).click();
     await opened.getByRole("menuitem", { name: "Send a test message" }).click();
     await opened.getByText("shop-team accepted the test message").waitFor();
     await node.publish("dev/shop/default/a.txt", "1");
     await opened.getByRole("button", { name: "shop-team", exact: true }).click();
-    await opened.getByRole("table", { name: "Deliveries of shop-team" }).getByText("delivered").first().waitFor();
+    await opened.getByRole("table", { name: "Deliveries for shop-team" }).getByText("delivered").first().waitFor();
   } finally {
     receiver.close();
   }
@@ -244,8 +244,8 @@ test("a new subscription does not replace one with the same name", async () => {
 test("an environment gets approvals and a freeze time", async () => {
   const opened = await console.open("/settings?tab=environments");
   await opened.getByRole("combobox", { name: "Approvals needed for changes in staging" }).selectOption("2");
-  await opened.getByRole("button", { name: "Freeze times of staging" }).click();
-  const dialog = opened.getByRole("dialog", { name: "Freeze times of staging" });
+  await opened.getByRole("button", { name: "Freeze times for staging" }).click();
+  const dialog = opened.getByRole("dialog", { name: "Freeze times for staging" });
   await dialog.getByText("Every week").click();
   await dialog.getByLabel("First day").selectOption("Thursday");
   await dialog.getByLabel("End time").fill("07:30");
@@ -285,15 +285,15 @@ test("the reason of a weekly freeze time is shown when publishing", async () => 
   await opened.getByRole("img", mark).waitFor();
   await opened.locator(".cm-line", { hasText: "open" }).click();
   await opened.keyboard.type("typed");
-  await opened.getByRole("button", { name: "Request change" }).click();
-  await opened.getByText(/closed cannot be changed until .* stocktaking/).waitFor();
+  await opened.getByRole("button", { name: "Propose change" }).click();
+  await opened.getByText(/closed is frozen until .* stocktaking/).waitFor();
 });
 
 test("two freeze times are removed one right after the other", async () => {
   const freezes = ["Mon 01:00-Mon 02:00", "Tue 01:00-Tue 02:00", "Wed 01:00-Wed 02:00"];
   await node.ask("PUT", "environments/quiet", { freezes: freezes.map((weekly) => ({ weekly, zone: "UTC" })) });
   const opened = await console.open("/settings?tab=environments");
-  await opened.getByRole("button", { name: "Freeze times of quiet" }).click();
+  await opened.getByRole("button", { name: "Freeze times for quiet" }).click();
   await opened.getByRole("button", { name: "Remove Mon" }).waitFor();
   await opened.route(/\/v1\/environments\?limit=1000$/, () => undefined); // the page still shows all of them
   for (const day of ["Mon", "Tue"]) {

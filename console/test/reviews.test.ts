@@ -37,18 +37,18 @@ test("a request of 15 configs has a summary and reviewers, and Approve is one cl
 
   await page.getByRole("button", { name: "Choose" }).click();
   await page.getByRole("option", { name: "anna" }).click();
-  await page.getByRole("button", { name: "Ask for a review" }).click();
+  await page.getByRole("button", { name: "Request review" }).click();
   await page.getByText("Can also approve: ben").waitFor();
 
   await approve.click();
-  await page.getByText("Has approved").waitFor();
+  await page.getByText("Approved", { exact: true }).waitFor();
   await page.getByRole("textbox", { name: "Review", exact: true }).fill("Not before Monday");
-  await page.getByRole("button", { name: "Send back" }).click();
-  await page.getByText("ben asks for changes").waitFor();
+  await page.getByRole("button", { name: "Request changes" }).click();
+  await page.getByText("ben requested changes").waitFor();
 
   const authors = await console.open("/changes?show=review");
   await authors.getByRole("link", { name: "Wait longer" }).click();
-  await authors.getByRole("textbox", { name: "Answer" }).fill("It is Monday");
+  await authors.getByRole("textbox", { name: "Response" }).fill("It is Monday");
   await authors.getByRole("button", { name: "Request another review" }).click();
   await page.getByText("It is Monday").waitFor();
   await approve.waitFor();

@@ -33,7 +33,7 @@ async function publish(page: Page, pool: number) {
   await page.locator(".cm-line", { hasText: "pool" }).click();
   for (const key of ["End", "Backspace", String(pool)]) await page.keyboard.press(key);
   await page.getByRole("button", { name: "Publish", exact: true }).click();
-  await page.getByText("staging publishes changes in steps: 1 instance → 10 % → 50 % → 100 %").waitFor();
+  await page.getByText("staging publishes changes in steps: 1 instance → 10% → 50% → 100%").waitFor();
   await page.getByRole("button", { name: "Publish to staging" }).click();
 }
 
@@ -45,7 +45,7 @@ test("Publish leads to the picture of the steps, with the instance that has the 
 
   const picture = page.getByRole("region", { name: /^rollout-/ });
   await picture
-    .getByRole("group", { name: "New text" })
+    .getByRole("group", { name: "New content" })
     .getByRole("img", { name: /^shop-\d: applied$/ })
     .waitFor();
   assert.equal(await picture.getByRole("group", { name: "Others" }).getByRole("img").count(), 2);
@@ -54,7 +54,7 @@ test("Publish leads to the picture of the steps, with the instance that has the 
   const all = await steps.getByRole("listitem").allTextContents();
   assert.deepEqual(
     all.slice(1).map((text) => text.trim()),
-    ["10 %", "50 %", "100 %", "Published"],
+    ["10%", "50%", "100%", "Published"],
   );
   assert.equal(await picture.getByRole("button", { name: /^(Promote to all|Change)$/ }).count(), 0);
   assert.deepEqual(await violations(page), []);
@@ -73,7 +73,7 @@ test("Roll back during a rollout abandons it, and keeps the published release", 
   await page.getByRole("button", { name: "Roll back", exact: true }).click();
   await page.getByText(/^This abandons rollout-/).waitFor();
   await page.getByRole("button", { name: "Roll back staging to release 1" }).click();
-  await page.getByText("All instances get release 1 again.").waitFor();
+  await page.getByText("All instances return to release 1.").waitFor();
   await page.getByRole("button", { name: "Roll back", exact: true }).waitFor({ state: "detached" });
 });
 
@@ -82,7 +82,7 @@ test("a bad text stops by itself, the pages say why, and the mended text reaches
   const { path } = await running(t, "staging", "cart", 3);
   const page = await console.open(path);
   await publish(page, 0);
-  await page.getByText(/^rollout-\d+ has stopped by itself$/).waitFor();
+  await page.getByText(/^rollout-\d+ was stopped automatically$/).waitFor();
 
   const later = await console.open(`${path}?tab=instances`, { width: 390 });
   const refusals = later.getByRole("list", { name: "Refused and lost instances" });
@@ -92,15 +92,15 @@ test("a bad text stops by itself, the pages say why, and the mended text reaches
   await later.getByRole("table").getByText(reason).waitFor();
   assert.deepEqual(await violations(later), []);
   await later.goto(`${console.url}/console/`);
-  await later.getByText(new RegExp(`Stopped by itself:.*${name}`)).waitFor();
+  await later.getByText(new RegExp(`Stopped automatically:.*${name}`)).waitFor();
   await later.close();
 
   await page.getByRole("tab", { name: "Text" }).click();
   await page.locator(".cm-line", { hasText: "pool: 0" }).waitFor();
   await publish(page, 7);
-  await page.getByText("The last gray release is published for all instances").waitFor();
-  await page.getByText("3 of 3 instances have it").waitFor();
-  assert.equal(await page.getByText("has stopped by itself").count(), 0);
+  await page.getByText("The last gray release was promoted to all instances").waitFor();
+  await page.getByText("Live on 3 of 3 instances").waitFor();
+  assert.equal(await page.getByText("was stopped automatically").count(), 0);
 });
 
 test("drafts and change requests are rolled out too, and lead to the picture", async (t) => {
@@ -113,7 +113,7 @@ test("drafts and change requests are rolled out too, and lead to the picture", a
     await dialog.getByText("staging publishes changes in steps").waitFor();
     await dialog.getByRole("button", { name: /^Publish/ }).click();
     await page
-      .getByRole("group", { name: "New text" })
+      .getByRole("group", { name: "New content" })
       .getByRole("img", { name: /^news-\d: applied$/ })
       .waitFor();
   };
@@ -139,7 +139,7 @@ test("a rollout that the leader has paused shows its problem, and offers the thr
   });
   await page.goto(`${console.url}/console${path}?tab=gray`);
   await page.getByRole("alert").getByText("wiki-1 is lost").waitFor();
-  for (const name of ["Continue", "Promote to all", "Abandon"]) await page.getByRole("button", { name }).waitFor();
+  for (const name of ["Resume", "Promote to all", "Abandon"]) await page.getByRole("button", { name }).waitFor();
 });
 
 test("a config without instances is published at once, and says so", async () => {
@@ -147,7 +147,7 @@ test("a config without instances is published at once, and says so", async () =>
   await node.publish("staging/idle/default/a.yaml", "pool: 5\n");
   const page = await console.open("/apps/idle/staging/default/a.yaml");
   await publish(page, 6);
-  await page.getByText("Published at once, as no instance reads it: a.yaml.").waitFor();
+  await page.getByText("Published immediately (no instances): a.yaml.").waitFor();
 });
 
 test("the form shows whom the rule selects, warns at none, and starts with the ticked instance", async (t) => {
@@ -155,19 +155,19 @@ test("the form shows whom the rule selects, warns at none, and starts with the t
   const page = await console.open(`${path}?tab=gray`);
   await page.getByRole("button", { name: "Start a gray release" }).click();
   const form = page.getByRole("form", { name: "Start a gray release" });
-  await form.getByText("It begins with 1 of 4 instances.").waitFor();
-  const share = form.getByRole("textbox", { name: "Share in percent" });
+  await form.getByText("Starts with 1 of 4 instances.").waitFor();
+  const share = form.getByRole("textbox", { name: "Percentage of instances" });
   await share.fill("0.01");
-  await form.getByText("It selects none of the 4 instances.").waitFor();
+  await form.getByText("Selects none of the 4 instances.").waitFor();
   await share.fill("");
   await form.getByRole("checkbox", { name: "mail-3" }).check();
-  await form.getByText("It selects 1 of 4 instances.").waitFor();
+  await form.getByText("Selects 1 of 4 instances.").waitFor();
   assert.deepEqual(await violations(page), []);
-  await form.getByRole("textbox", { name: "Duration of a step" }).fill("1h");
+  await form.getByRole("textbox", { name: "Time per step" }).fill("1h");
   await form.locator(".cm-content").click();
   await page.keyboard.type("wait: 1");
   await form.getByRole("button", { name: "Start a gray release" }).click();
-  await page.getByRole("group", { name: "New text" }).getByRole("img", { name: "mail-3: applied" }).waitFor();
+  await page.getByRole("group", { name: "New content" }).getByRole("img", { name: "mail-3: applied" }).waitFor();
   const { items } = await node.ask<{ items: { percent: number; members: string[] }[] }>("GET", `gray?key=${key}`);
   assert.deepEqual([items[0]?.percent, items[0]?.members], [0, ["mail-3"]]);
 });
@@ -204,14 +204,14 @@ test("steps whose instances only read are marked as not watched", async () => {
     steps: { percents: [50, 100], every: "1h" },
   });
   const page = await console.open("/apps/cron/dev/default/a.yaml?tab=gray");
-  await page.getByRole("region", { name: "canary" }).getByText("Not watched").waitFor();
+  await page.getByRole("region", { name: "canary" }).getByText("Not monitored").waitFor();
 });
 
 test("a change for all that instances refuse is red on the start page, and one click rolls it back", async (t) => {
   const { key } = await running(t, "dev", "bill", 3);
   const page = await console.open("/?application=bill");
   await node.publish(key, "pool: 0\n");
-  const row = page.getByRole("listitem").filter({ hasText: "Instances fail with it" });
+  const row = page.getByRole("listitem").filter({ hasText: "Failing on instances" });
   await row.getByText("3 refused", { exact: true }).waitFor();
   assert.equal(await row.getAttribute("data-harmful"), "true");
   assert.deepEqual(await violations(page), []);
@@ -233,17 +233,17 @@ test("the form of an environment sets the steps and the exempt applications, and
     const { steps, exempt } = items.find(({ name }) => name === "prod")!;
     return { steps, exempt };
   };
-  await page.getByRole("button", { name: "Steps of prod" }).click();
+  await page.getByRole("button", { name: "Steps for prod" }).click();
   await dialog.getByRole("switch", { name: "Roll out each change in steps" }).check();
   await dialog.getByRole("combobox", { name: "Exempt applications" }).fill("legacy");
   await page.getByRole("option", { name: "legacy" }).click();
-  await dialog.getByRole("textbox", { name: "Duration of a step" }).fill("5m");
+  await dialog.getByRole("textbox", { name: "Time per step" }).fill("5m");
   await dialog.getByRole("button", { name: "Save" }).click();
   assert.deepEqual(await prod(), { steps: { instances: 1, percents: [10, 50, 100], every: "5m" }, exempt: ["legacy"] });
 
-  await page.getByRole("button", { name: "Steps of prod" }).getByText("in steps").click();
+  await page.getByRole("button", { name: "Steps for prod" }).getByText("in steps").click();
   await dialog.getByRole("switch", { name: "Roll out each change in steps" }).uncheck();
-  await dialog.getByRole("button", { name: "Remove the steps" }).click();
+  await dialog.getByRole("button", { name: "Stop requiring steps" }).click();
   assert.deepEqual(await prod(), { steps: undefined, exempt: undefined });
 });
 
@@ -252,7 +252,7 @@ test("a list that is still filling does not say that no instance reads the confi
   await node.stop();
   await node.start();
   const page = await console.open("/apps/late/dev/default/a.yaml?tab=instances");
-  await page.getByRole("tabpanel").getByText("Incomplete: a node has just started").waitFor();
-  await page.getByRole("link", { name: /Incomplete: a node has just started/ }).waitFor();
-  assert.equal(await page.getByText(/No instance reads/).count(), 0);
+  await page.getByRole("tabpanel").getByText("Incomplete: a node just started").waitFor();
+  await page.getByRole("link", { name: /Incomplete: a node just started/ }).waitFor();
+  assert.equal(await page.getByText(/No instances are reading/).count(), 0);
 });

@@ -79,7 +79,7 @@ test("a rollback undoes no later change that the user has not seen and accepted"
   await dialog.getByRole("button", { name: "Roll back 1 config" }).click();
   await dialog.getByText("Another change was published in the meantime.").waitFor();
   assert.equal(await sizeIn(key), 5);
-  await page.locator("main").getByText("Changed again since").first().waitFor();
+  await page.locator("main").getByText("Superseded").first().waitFor();
 
   await dialog.getByRole("checkbox", { name: "Also undo these later changes" }).check();
   await dialog.getByText("pool.size 5 → 10").waitFor();
@@ -95,7 +95,7 @@ test("an application goes back to a revision, and the others stay", async () => 
   await node.publish("dev/unit-030/default/new.properties", "a=1\n");
   const page = await console.open("/?environment=dev&application=unit-030", as("anna"));
   const dialog = page.getByRole("dialog");
-  await page.getByRole("button", { name: "Back to a time" }).click();
+  await page.getByRole("button", { name: "Restore to a point in time" }).click();
   await dialog.getByText("dev/unit-030/default/service.yaml").waitFor(); // an hour ago there was none
   await dialog.getByText("Revision", { exact: true }).click();
   await dialog.getByRole("textbox", { name: "Revision" }).fill(String(good));
@@ -115,7 +115,7 @@ test("rows and counts have nothing that the user may not read", async () => {
   await node.ask("PUT", `gray/${keyOf("dev", "unit-103")}?gray=confidential`, { content: "a: 1\n", percent: 10 });
   const admins = await console.open("/");
   await rowOf(admins, shared).getByText("4 configs").waitFor();
-  await rowOf(admins, shared).getByText("1 of 1 instance has it").waitFor();
+  await rowOf(admins, shared).getByText("Live on 1 of 1 instance").waitFor();
   await rowOf(admins, hidden).getByText("confidential").waitFor();
 
   const page = await console.open("/", as("vera"));
@@ -130,10 +130,10 @@ test("the audit log shows the comment and the keys of a change, and rolls it bac
   const key = keyOf("dev", "unit-040");
   await setSize([key], 2, "too%20small");
   const page = await console.open("/", { ...as("anna"), width: 390 });
-  await page.getByRole("button", { name: "Open the menu" }).click();
+  await page.getByRole("button", { name: "Open menu" }).click();
   await page.getByRole("link", { name: "Audit log" }).click();
   await page.getByRole("button", { name: "Last hour" }).click();
-  await page.getByText("Only changes of configs").click();
+  await page.getByText("Config changes only").click();
   await page.getByRole("combobox", { name: "Target" }).fill("dev/unit-040");
   await page.keyboard.press("Enter");
   await page
@@ -180,11 +180,11 @@ test("with approvals, a rollback is a change request that waits for others, or a
   assert.equal(await annas.getByRole("link", { name: "Change requests 1" }).count(), 0);
 
   await rowOf(page, revision).getByRole("button", { name: "Roll back" }).click();
-  await page.getByRole("button", { name: "Publish in an emergency" }).click();
+  await page.getByRole("button", { name: "Emergency publish" }).click();
   await page.getByRole("textbox", { name: "Why is this an emergency?" }).fill("the shop is down");
   await page.keyboard.press("Enter");
   await page.getByText("1 config was rolled back").waitFor();
-  await page.getByRole("checkbox", { name: "Only emergencies" }).click();
+  await page.getByRole("checkbox", { name: "Emergencies only" }).click();
   await page.waitForURL(/only=emergencies/);
   await rowOf(page, revision).waitFor({ state: "detached" });
   await page

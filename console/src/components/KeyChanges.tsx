@@ -8,9 +8,9 @@ const texts = defineTexts("key-changes", {
   en: {
     right_only: "Config created",
     left_only: "Config deleted",
-    text: "Only comments or layout differ",
+    text: "Only comments or formatting changed",
     hidden: "Secret config",
-    other: "No comparison by keys",
+    other: "Cannot be compared by key",
     absent: "(none)",
     moved: "moved from {{from}}",
     more: "and more keys",
@@ -20,10 +20,10 @@ const texts = defineTexts("key-changes", {
     left_only: "删除配置",
     text: "仅注释或排版不同",
     hidden: "机密配置",
-    other: "无法按配置项比较",
+    other: "无法按键比较",
     absent: "（无）",
     moved: "已移动，原位置 {{from}}",
-    more: "还有更多配置项",
+    more: "还有更多键",
   },
 });
 

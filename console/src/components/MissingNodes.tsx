@@ -6,9 +6,9 @@ import { defineTexts, language, useTexts } from "../i18n";
 
 const texts = defineTexts("missing-nodes", {
   en: {
-    missing_one: "Incomplete: node {{nodes}} did not answer.",
-    missing_other: "Incomplete: nodes {{nodes}} did not answer.",
-    filling: "Incomplete: a node has just started, and has not heard from all instances yet.",
+    missing_one: "Incomplete: node {{nodes}} did not respond.",
+    missing_other: "Incomplete: nodes {{nodes}} did not respond.",
+    filling: "Incomplete: a node just started and has not heard from all instances yet.",
   },
   zh: {
     missing_other: "结果不完整：节点 {{nodes}} 没有响应。",

@@ -9,8 +9,8 @@ const texts = defineTexts("source", {
     pipeline: "from a pipeline",
     run: "pipeline run",
     run_by: "run by {{name}}",
-    verified: "From the signed token of the job",
-    stated: "As stated by the client",
+    verified: "Verified by the job’s signed token",
+    stated: "Reported by the client",
   },
   zh: {
     git: "来自 Git",

@@ -6,7 +6,7 @@ const texts = defineTexts("dependents", {
   en: {
     title: "These depended on {{name}}:",
     line: "{{kind}} {{name}} ({{scope}}): {{effect}}",
-    sessions: "Logins of",
+    sessions: "Sessions of",
     access_key: "Access key",
     subscription: "Subscription",
     scheduled_publish: "Scheduled publish of change request",
@@ -26,7 +26,7 @@ const texts = defineTexts("dependents", {
   zh: {
     title: "以下内容依赖于 {{name}}：",
     line: "{{kind}} {{name}}（{{scope}}）：{{effect}}",
-    sessions: "登录",
+    sessions: "登录会话",
     access_key: "访问密钥",
     subscription: "订阅",
     scheduled_publish: "定时发布：变更申请",

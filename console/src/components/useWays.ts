@@ -9,15 +9,16 @@ import { exactTime } from "./Time";
 
 const texts = defineTexts("ways", {
   en: {
-    needs_approvals_one: "Changes in {{env}} require the approval of {{count}} other user.",
-    needs_approvals_other: "Changes in {{env}} require the approval of {{count}} other users.",
-    frozen: "Freeze time: {{env}} cannot be changed until {{time}}. {{reason}}",
-    no_publishing: "You have no permission to publish in {{env}}. Other users can review and publish your change.",
-    emergency_advice: "This bypasses approvals and freeze times. The history and the audit log show the reason.",
+    needs_approvals_one: "Changes in {{env}} need {{count}} approval.",
+    needs_approvals_other: "Changes in {{env}} need {{count}} approvals.",
+    frozen: "{{env}} is frozen until {{time}}. {{reason}}",
+    no_publishing: "You do not have permission to publish in {{env}}. Other users can review and publish your change.",
+    emergency_advice:
+      "This bypasses approvals and freeze times. Your reason is recorded in the history and the audit log.",
     open_request: "Open a change request",
     review_first: "Request a review first",
     publish_directly: "Publish without a review",
-    emergency: "Publish in an emergency",
+    emergency: "Emergency publish",
   },
   zh: {
     needs_approvals_other: "{{env}} 环境的变更需要其他 {{count}} 人批准后才能发布。",

@@ -21,7 +21,7 @@ export const phrases: Record<Language, Record<string, string>> = {
     all: "全选",
     "match case": "区分大小写",
     "by word": "全字匹配",
-    Completions: "可选内容",
+    Completions: "补全建议",
     regexp: "正则表达式",
     replace: "替换",
     "replace all": "全部替换",

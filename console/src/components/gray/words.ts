@@ -14,12 +14,12 @@ export function useGrayWords() {
         : t("for_all");
   return {
     stepName,
-    // "1 instance → 10 % → 100 %, 1m each"
+    // "1 instance → 10% → 100%, 1m each"
     planOf: ({ instances, percents = [], every = "" }: RequiredSteps) => {
       const steps = [...(instances ? [{ instances }] : []), ...percents.map((percent) => ({ percent }))];
       return t("plan", { steps: steps.map(stepName).join(" → "), every });
     },
-    // "canary (10 %)", "canary (100 % of blue, 10.0.0.7)", "canary (shop-1)"
+    // "canary (10%)", "canary (100% of blue, 10.0.0.7)", "canary (shop-1)"
     nameOf: ({ name, percent, labels, addresses, members = [] }: Gray) => {
       const all = percent === 0 ? members : [...labels, ...addresses];
       const some = all.length > 2 ? `${all.slice(0, 2).join(", ")}, …` : all.join(", ");

@@ -33,7 +33,7 @@ export const roleTexts = defineTexts("roles", {
 const permissionTexts = defineTexts("permissions", {
   en: {
     read: "read configs",
-    reveal: "see secret configs",
+    reveal: "view secret configs",
     read_draft: "read drafts",
     edit_draft: "edit drafts",
     publish: "publish and roll back",
@@ -44,8 +44,8 @@ const permissionTexts = defineTexts("permissions", {
     manage_keys: "manage access keys",
     read_audit: "read the audit log",
     operate: "operate the nodes",
-    emergency: "publish in an emergency",
-    inspect: "see users, access keys, rules and change requests",
+    emergency: "make emergency changes",
+    inspect: "view users, access keys, rules and change requests",
   },
   zh: {
     read: "读取配置",

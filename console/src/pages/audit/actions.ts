@@ -23,7 +23,7 @@ export const outcomes = [
 export const outcomeTexts = defineTexts("audit.outcomes", {
   en: {
     done: "Done",
-    permission_denied: "No permission",
+    permission_denied: "Permission denied",
     unauthenticated: "Login refused",
     conflict: "Conflict",
     invalid_argument: "Invalid",

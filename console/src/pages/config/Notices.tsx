@@ -68,7 +68,7 @@ function Action({ label, act }: { label: string; act: () => void }) {
   );
 }
 
-// "version 13 is live, 3 of 3 instances have it · Roll back"
+// "version 13 is live, Live on 3 of 3 instances · Roll back"
 function Published({
   configKey,
   now,

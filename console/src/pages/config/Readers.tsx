@@ -44,7 +44,7 @@ export function ReadBy({ configKey }: { configKey: ConfigKey }) {
   );
 }
 
-// "3 of 3 instances have it", or "18 have version 1 · 2 have canary (10 %)"
+// "Live on 3 of 3 instances", or "18 have version 1 · 2 have canary (10%)"
 export function Readers({ configKey, version }: { configKey: ConfigKey; version: number }) {
   const t = useTexts(texts);
   const { nameOf } = useGrayWords();

@@ -9,7 +9,7 @@ export const texts = defineTexts("instances", {
     count_other: "{{count}} instances",
     all_newest: "all up to date",
     outdated: "{{number}} outdated",
-    only: "Only outdated",
+    only: "Outdated only",
     none_outdated: "All instances have the latest release",
     show_all: "Show all",
   },

@@ -3,26 +3,26 @@ import { defineTexts } from "../../i18n";
 export const texts = defineTexts("login", {
   en: {
     title: "Log in to config-center",
-    user: "User name",
+    user: "Username",
     password: "Password",
     log_in: "Log in",
     with: "Continue with {{name}}",
     new_tab: "This opens a new tab. Log in there, then return to this tab.",
     or: "or",
-    again: "Your login has expired",
-    again_advice: "Log in again to continue. Your input is kept, and your last action is then completed.",
+    again: "Your session has expired",
+    again_advice: "Log in again to continue. Your edits are safe, and your last action will be completed.",
     other: "{{other}} has logged in",
     other_advice:
-      "This page was opened by {{name}}. Log in as {{name}} to continue: your input is kept, and your last action is then completed.",
+      "This page was opened by {{name}}. Log in as {{name}} to continue. Your edits are safe, and your last action will be completed.",
     go_on_as: "Continue as {{other}}",
     sso_refused: "The login was refused. An administrator can find the reason in the audit log.",
-    sso_unavailable: "The single sign-on provider does not respond. Try again later.",
+    sso_unavailable: "The single sign-on provider is not responding. Try again later.",
     sso_expired: "The login took too long, or was started in another browser. Log in again.",
     sso_failed: "The single sign-on provider did not confirm the login. Log in again.",
-    sso_second_factor: "A second factor is required. Log out at the provider, and log in again with one.",
+    sso_second_factor:
+      "Two-factor authentication is required. Log out of your identity provider, then log in again with a second factor.",
     emergency: "Emergency login with a reset password",
-    first:
-      "When a node starts for the first time, it writes the password of “admin” to the file admin-password in its data folder.",
+    first: "First time here? Log in as “admin”. The password is in the admin-password file in the node’s data folder.",
   },
   zh: {
     title: "登录 config-center",
@@ -42,8 +42,8 @@ export const texts = defineTexts("login", {
     sso_unavailable: "单点登录提供方没有响应。请稍后重试。",
     sso_expired: "登录用时过长，或是从另一个浏览器发起的。请重新登录。",
     sso_failed: "单点登录提供方未能确认此次登录。请重新登录。",
-    sso_second_factor: "需要使用第二因素。请先在身份提供方退出登录，再使用第二因素重新登录。",
+    sso_second_factor: "需要双因素认证。请先在身份提供方退出登录，再通过双因素认证重新登录。",
     emergency: "用重置的密码紧急登录",
-    first: "节点首次启动时，会将用户 admin 的密码写入数据目录下的 admin-password 文件。",
+    first: "首次使用请以 admin 登录，密码见节点数据目录下的 admin-password 文件。",
   },
 });

@@ -79,7 +79,7 @@ function Marks({ change: { action, emergency, gray, gray_percent, change_request
       {emergency && <Badge color="caution">{t("emergency")}</Badge>}
       {mark && (
         <Badge color={gray ? "violet" : "gray"}>
-          {[mark, gray, Number(gray_percent) > 0 && `${gray_percent} %`].filter(Boolean).join(" · ")}
+          {[mark, gray, Number(gray_percent) > 0 && `${gray_percent}%`].filter(Boolean).join(" · ")}
         </Badge>
       )}
       {change_request && (

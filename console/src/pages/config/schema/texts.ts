@@ -7,7 +7,7 @@ export const texts = defineTexts("schema", {
       "A JSON Schema defines which keys and values a config can have. Configs that violate it cannot be published.",
     unsupported: "Schemas are available for YAML, JSON, TOML, properties and env.",
     add: "Add a schema",
-    propose: "Propose from published configs",
+    propose: "Generate from published configs",
     pattern: "Applies to",
     pattern_advice:
       "The address of a config; * matches any text between slashes. Default: this config in all environments.",
@@ -17,8 +17,8 @@ export const texts = defineTexts("schema", {
     cancel: "Cancel",
     edit: "Edit",
     delete: "Delete",
-    delete_name: "Delete the schema of {{pattern}}",
-    delete_question: "Published configs are then no longer checked against it.",
+    delete_name: "Delete the schema for {{pattern}}",
+    delete_question: "Configs will no longer be checked against this schema.",
     checked_one: "{{count}} published config checked: no problems.",
     checked_other: "{{count}} published configs checked: no problems.",
     unsatisfied_one:
