@@ -185,7 +185,7 @@ void add_env(CLI::App& root, Session& session) {
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center env add qa --description \"quality assurance\"",
-                            "config-center env add live --production --color red --order 4",
+                            "config-center env add live --production --color purple --order 4",
                             "config-center env add load-test --from staging --dry-run"}));
   on_run(*command, session, [&session, options] { return add_environment(session, *options); });
 
