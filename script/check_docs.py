@@ -36,6 +36,22 @@ RETIRED = {
     r'(?<![/"\w])(?<!Values: )([Uu]n)?[Ss]eal(s|ed|ing)?\b': "encrypt, decrypt, encrypted",
     r"(published|based on|back to) versions?\b|versions? of (a|the) config\b|version \S+,? +revision": "release",
     r"\bapplication application\b(?!\.)": "the shared application",
+    # Each thing has one Chinese name; most are in docs/zh/users/concepts.md. 公共命名空间 is Apollo's own term.
+    r"公共配置": "共享配置",
+    r"公共应用": "共享应用",
+    r"修订(?!号)": "修订号",
+    r"变更请求": "变更申请",
+    r"审阅|审核": "评审",
+    r"冻结(期|时段|时间)": "封网时间",
+    r"紧急变更": "紧急发布",
+    r"灰度版本": "灰度发布",
+    r"晋级": "同步",
+    r"守卫": "外部检查",
+    r"特性开关": "功能开关",
+    r"观察者": "观察节点",
+    r"领导者": "leader",
+    r"退出码": "退出状态",
+    r"你(?!好)": "您",
 }
 
 
@@ -198,9 +214,14 @@ def differences_of_translation(page, translation):
 def texts_for_users():
     """Each file with its text: pages, errors, the console's texts, and the catalog, which has all help of the command line."""
     folders = [top / name for top in (DOCS, CHINESE) for name in ("users", "operators", "reference", "runbooks")]
-    pages = [*ROOT.glob("README*.md"), *(page for folder in folders for page in folder.glob("*.md"))]
+    readmes = [*ROOT.glob("README*.md"), *ROOT.glob("clients/*/README*.md")]
+    pages = [*readmes, *(page for folder in folders for page in folder.glob("*.md"))]
     for file in [*pages, *SRC.rglob("errors.toml"), *ROOT.glob("console/src/**/*[tT]exts.ts"), *ROOT.glob("po/*.po")]:
         yield file, file.read_text().replace('"\n"', "")  # the catalog wraps long texts
+    # Small components have their texts among the code. Only the Chinese ones can be told from it.
+    for file in ROOT.glob("console/src/**/*.ts*"):
+        if not file.match("*[tT]exts.ts"):
+            yield file, " ".join(re.findall(r"[\u3400-\u9fff]+", file.read_text()))
 
 
 def retired_words(text):

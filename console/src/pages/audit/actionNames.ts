@@ -189,7 +189,7 @@ export const zh: Names = {
   "release.fail": "版本出现故障",
   "gray.start": "开始灰度发布",
   "gray.change": "修改灰度发布",
-  "gray.promote": "全量发布灰度版本",
+  "gray.promote": "全量发布",
   "gray.abandon": "放弃灰度发布",
   "schema.put": "保存 Schema",
   "schema.delete": "删除 Schema",
