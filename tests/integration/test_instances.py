@@ -195,7 +195,9 @@ def test_refusal_shows_the_earlier_release_and_stays_visible(admin, cli, program
     program.read()
     program.report("applied")
     assert program.shows("version", "state") == [(3, "applied")]
-    assert "release 2: the pool is empty" in cli("instances", program.key).stdout
+    listed = cli("instances", program.key)
+    assert "release 2: the pool is empty" in listed.stdout
+    assert " last refused release 2: the pool is empty\n" in listed.stderr, "a terminal cuts the table off"
     assert "the pool is empty" not in program.node.output()
 
 

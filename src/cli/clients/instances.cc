@@ -71,6 +71,18 @@ std::string last_refusal_text(const std::optional<contract::InstanceRefusal>& re
   return refusal->reason.empty() ? content : translated("{}: {}", content, refusal->reason);
 }
 
+// The table is too wide for most terminals to show its last column, so the first few reasons are repeated below it.
+void note_refusal_reasons(Session& session, const std::vector<contract::Instance>& instances) {
+  constexpr std::size_t kMaxReasons = 3;
+  std::set<std::string> reasons;
+  for (const contract::Instance& each : instances) {
+    if (!each.refusal || each.refusal->reason.empty() || !reasons.insert(each.refusal->reason).second) continue;
+    session.add_notice(translated("{} last refused {}", visible(each.name.empty() ? each.address : each.name),
+                                  visible(last_refusal_text(each.refusal))));
+    if (reasons.size() == kMaxReasons) return;
+  }
+}
+
 Result<> list_instances(Session& session, const InstancesOptions& options) {
   TRY(contract::InstanceFilter filter, key_or_prefix(options.where));
   filter.page.limit = PageRequest::kMaxItems;
@@ -110,6 +122,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   for (const auto& [application, count] : of_others)
     readers.push_back(translated("{} ({})", application, count));
   if (!readers.empty()) session.add_notice(translated("read by the applications {}", list_text(readers)));
+  note_refusal_reasons(session, shown);
   const auto lacks_reason = [](const contract::Instance& each) { return each.refusal && each.refusal->reason.empty(); };
   if (std::ranges::any_of(shown, lacks_reason)) {
     session.add_notice(
