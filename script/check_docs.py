@@ -218,8 +218,8 @@ def texts_for_users():
     pages = [*readmes, *(page for folder in folders for page in folder.glob("*.md"))]
     for file in [*pages, *SRC.rglob("errors.toml"), *ROOT.glob("console/src/**/*[tT]exts.ts"), *ROOT.glob("po/*.po")]:
         yield file, file.read_text().replace('"\n"', "")  # the catalog wraps long texts
-    # Small components have their texts among the code. Only the Chinese ones can be told from it.
-    for file in ROOT.glob("console/src/**/*.ts*"):
+    # Small components and notifications have their texts among the code. Only the Chinese ones can be told from it.
+    for file in [*ROOT.glob("console/src/**/*.ts*"), *SRC.glob("server/notifications/*.cc")]:
         if not file.match("*[tT]exts.ts"):
             yield file, " ".join(re.findall(r"[\u3400-\u9fff]+", file.read_text()))
 

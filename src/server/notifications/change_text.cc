@@ -35,13 +35,13 @@ constexpr auto kWordings = std::to_array<Wording>({
     {AuditAction::gray_start, "started a gray release of {}", "开始了 {} 的灰度发布"},
     {AuditAction::gray_change, "changed the gray release of {}", "修改了 {} 的灰度发布"},
     {AuditAction::gray_wait, "cannot continue the gray release of {}", "暂时无法推进 {} 的灰度发布"},
-    {AuditAction::gray_promote, "promoted the gray release of {}", "全量发布了 {} 的灰度版本"},
+    {AuditAction::gray_promote, "promoted the gray release of {}", "将 {} 的灰度发布转为全量发布"},
     {AuditAction::gray_abandon, "abandoned the gray release of {}", "放弃了 {} 的灰度发布"},
     {AuditAction::change_request_open, "opened the change request {}", "提交了变更申请 {}"},
     {AuditAction::change_request_update, "updated the change request {}", "更新了变更申请 {}"},
     {AuditAction::change_request_comment, "commented on the change request {}", "评论了变更申请 {}"},
     {AuditAction::change_request_approve, "approved the change request {}", "批准了变更申请 {}"},
-    {AuditAction::change_request_send_back, "sent back the change request {}", "退回了变更申请 {}"},
+    {AuditAction::change_request_send_back, "requested changes to the change request {}", "退回了变更申请 {}"},
     {AuditAction::change_request_resolve, "resolved a thread of the change request {}", "解决了变更申请 {} 的一个讨论"},
     {AuditAction::change_request_unresolve, "reopened a thread of the change request {}",
      "重新打开了变更申请 {} 的一个讨论"},
@@ -96,7 +96,7 @@ constexpr auto kWordings = std::to_array<Wording>({
     {AuditAction::subscription_update, "changed the subscription {}", "修改了订阅 {}"},
     {AuditAction::subscription_delete, "deleted the subscription {}", "删除了订阅 {}"},
     {AuditAction::subscription_retry, "retried messages of the subscription {}", "重发了订阅 {} 的消息"},
-    {AuditAction::subscription_test, "tests the subscription {}", "测试了订阅 {}"},
+    {AuditAction::subscription_test, "tested the subscription {}", "测试了订阅 {}"},
 });
 constexpr Wording kGrayPaused{AuditAction::gray_change, "paused the gray release of {}", "暂停了 {} 的灰度发布"};
 constexpr Wording kGrayResumed{AuditAction::gray_change, "resumed the gray release of {}", "恢复了 {} 的灰度发布"};

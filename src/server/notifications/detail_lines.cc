@@ -118,7 +118,7 @@ Lines failure_lines(const AuditRecord& record, Language language) {
   Lines lines;
   if (details.contains("inconclusive")) {
     lines.emplace_back(chinese ? "证据不充分：它来自匿名调用方，或者仅来自使用该共享配置的一个应用"
-                               : "not conclusive: the evidence comes from anonymous callers, or from one application "
+                               : "inconclusive: the evidence comes from anonymous callers, or from one application "
                                  "alone about a shared config");
   }
   const std::string version = value_text(details.at("version"), language);
