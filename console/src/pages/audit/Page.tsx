@@ -38,7 +38,7 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
     {
       id: "time",
       title: t("time"),
-      width: "min(244px, 38vw)",
+      width: "min(252px, 42vw)",
       wrap: true,
       cell: (record) => {
         const time = exactTime(new Date(record.time));

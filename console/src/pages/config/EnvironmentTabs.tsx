@@ -46,7 +46,7 @@ export function EnvironmentTabs({ configKey }: { configKey: ConfigKey }) {
               aria-current={formatKey(key) === formatKey(configKey) ? "page" : undefined}
               style={
                 {
-                  "--environment": `var(--mantine-color-${environmentColor(color)}-filled)`,
+                  "--environment": `var(--mantine-color-${environmentColor(color)}-5)`,
                   "--environment-text": `var(--mantine-color-${environmentColor(color)}-light-color)`,
                 } as object
               }
