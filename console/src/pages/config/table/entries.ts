@@ -27,6 +27,10 @@ export async function entriesOf(text: string, format: Format): Promise<Entry[]> 
       return (await import("./yaml")).readYaml(text);
     case "json":
       return (await import("./json")).readJson(text);
+    case "toml":
+      return (await import("./toml")).readToml(text);
+    case "env":
+      return (await import("./env")).readEnv(text);
     default:
       return [];
   }

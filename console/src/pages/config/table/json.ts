@@ -32,7 +32,7 @@ export function readJson(text: string): Entry[] {
     } else if (["String", "Number", "True", "False", "Null"].includes(node.name)) {
       const write =
         node.name === "String" ? JSON.stringify : (value: string) => (isLiteral(value) ? value : JSON.stringify(value));
-      entries.push({ key: path, value: read(raw), from: node.from, to: node.to, write });
+      entries.push({ key: path, value: node.name === "String" ? read(raw) : raw, from: node.from, to: node.to, write });
     }
   };
   for (let node = jsonLanguage.parser.parse(text).topNode.firstChild; node; node = node.nextSibling) visit(node, "");

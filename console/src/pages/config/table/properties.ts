@@ -1,9 +1,9 @@
 // The syntax of java.util.Properties.
 import type { Entry } from "./entry";
 
-// A line, with those that a "\" at its end adds to it.
-const logicalLine = /(?:[^\\\r\n]|\\(?:\r\n|[^]))+/g;
-const parts = /^([ \t\f]*)((?:[^\\=: \t\f]|\\(?:\r\n|[^]))*)([ \t\f]*[=:]?[ \t\f]*)([^]*)$/;
+// A line, with those that a "\" at its end adds to it. A comment is never continued.
+const logicalLine = /^\uFEFF|[ \t\f]*[#!][^\r\n]*|(?:[^\\\r\n]|\\(?:\r\n|[^]))+/g;
+const parts = /^([\uFEFF \t\f]*)((?:[^\\=: \t\f]|\\(?:\r\n|[^]))*)([ \t\f]*[=:]?[ \t\f]*)([^]*)$/;
 
 const named: Record<string, string> = { t: "\t", n: "\n", r: "\r", f: "\f" };
 const unescape = (raw: string) =>
