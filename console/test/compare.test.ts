@@ -178,10 +178,20 @@ test("a comparison of environments shows the differences found so far, and is re
   await page.goto(`${console.url}/console/compare?from=left&to=right`);
   await page.getByText("1 config differs so far").waitFor();
   await page.getByText("Still running: 1 config left").waitFor();
-  assert.equal(await page.getByRole("row", { name: /long\.yaml/ }).count(), 1);
+  assert.equal(await page.getByRole("button", { name: /long\.yaml/ }).count(), 1);
   resume();
   await page.getByText("2 of 2 configs differ").waitFor();
   await node.publish("right/a/default/long.yaml", "size: 4\n");
   await page.getByRole("button", { name: "Compare again" }).click();
   await page.getByText("1 of 2 configs differs").waitFor();
+});
+
+test("a single result is open from the start, and can be closed", async () => {
+  await node.publish("prod/single/default/a.yaml", "pool: 1\n");
+  await node.publish("staging/single/default/a.yaml", "pool: 2\n");
+  const page = await console.open("/compare?from=prod/single&to=staging/single");
+  const line = page.locator(".cm-line", { hasText: "pool: 2" });
+  await line.waitFor();
+  await page.getByRole("button", { name: "a.yaml", expanded: true }).click();
+  await line.waitFor({ state: "detached" });
 });

@@ -46,6 +46,9 @@ test("blame names the author of each line, also while one types, and leads to th
   await page.getByRole("textbox", { name: "Profiles" }).fill("");
   await page.keyboard.press("Enter");
   await explanation.getByRole("heading", { name: "pool.size = 20" }).waitFor();
+  assert.equal(await page.getByRole("main").getByRole("textbox").count(), 1, "unused options are folded away");
+  await page.getByRole("button", { name: "Options (prod)" }).click();
+  await page.getByRole("textbox", { name: "Profiles" }).waitFor();
 });
 
 test("the table shows problems, comments and changes, and adds and removes keys of YAML", async () => {

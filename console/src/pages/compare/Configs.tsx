@@ -32,8 +32,8 @@ const shortNames = (from: Place, to: Place): [string, string] =>
       : [formatPlace(from), formatPlace(to)];
 
 const colors = {
-  differs: "orange",
-  only_from: "blue",
+  differs: "brand",
+  only_from: "cyan",
   only_to: "grape",
   unreadable: "gray",
   hidden: "gray",
@@ -41,11 +41,16 @@ const colors = {
   same: "gray",
 } as const;
 
-export function Configs({ from, to, rows, drafts, opened, open }: Props) {
+export function Configs({ from, to, rows, drafts, opened: chosen, open }: Props) {
   const t = useTexts(texts);
   const [showsSame, setShowsSame] = useState(false);
   const [left, right] = shortNames(from, to);
-  const same = rows.filter(isSame).length;
+  const different = rows.filter((row) => !isSame(row));
+  const same = rows.length - different.length;
+  // A single result opens by itself.
+  const [closed, setClosed] = useState<string>();
+  const single = different.length === 1 ? different[0]?.name : undefined;
+  const opened = rows.some(({ name }) => name === chosen) ? chosen : single === closed ? undefined : single;
   const shown = useMemo(
     () => rows.filter((row) => showsSame || !isSame(row) || row.name === opened),
     [rows, showsSame, opened],
@@ -62,7 +67,10 @@ export function Configs({ from, to, rows, drafts, opened, open }: Props) {
           : state === "unreadable"
             ? t("unreadable", { place: there ? right : left })
             : t(state);
-  const toggle = (row: Row) => open(row.name === opened ? undefined : row.name);
+  const toggle = (row: Row) => {
+    setClosed(single);
+    open(row.name === opened ? undefined : row.name);
+  };
   const released = (config: Schemas["Config"] | undefined) =>
     config && (
       <>

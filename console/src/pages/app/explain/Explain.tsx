@@ -2,7 +2,7 @@ import { useState, type FormEvent } from "react";
 import { Button, EmptyState, Group, NativeSelect, Skeleton, TextInput } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
-import { IconHelpCircle } from "@tabler/icons-react";
+import { IconChevronDown, IconChevronRight, IconHelpCircle } from "@tabler/icons-react";
 
 import { api, ask } from "../../../api/client";
 import { environmentsQuery, useMay } from "../../../api/rights";
@@ -20,6 +20,9 @@ function Form({ asked, environments }: { asked: Question; environments: string[]
   const navigate = route.useNavigate();
   const client = useQueryClient();
   const [isApollo, setApollo] = useState(asked.namespace !== undefined);
+  const { cluster, profiles, configs, namespace, instance } = asked;
+  const [showsOptions, setShowsOptions] = useState([cluster, profiles, configs, namespace, instance].some(Boolean));
+  const [environment, setEnvironment] = useState(asked.environment);
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     void client.invalidateQueries({ queryKey: ["explain"] }); // the question may be the same
@@ -36,18 +39,28 @@ function Form({ asked, environments }: { asked: Question; environments: string[]
   });
   return (
     <form onSubmit={submit}>
-      <Group gap="sm" align="flex-end" mb="sm">
-        <TextInput {...field("key", "server.port")} flex="3 1 280px" required withAsterisk={false} />
+      <Group gap="sm" align="flex-end" mb="md">
+        <TextInput {...field("key", "server.port")} maw={480} required withAsterisk={false} />
+        <Button type="submit">{t("explain")}</Button>
+        <Button
+          variant="subtle"
+          leftSection={showsOptions ? <IconChevronDown size={15} /> : <IconChevronRight size={15} />}
+          aria-expanded={showsOptions}
+          onClick={() => setShowsOptions(!showsOptions)}
+        >
+          {t("options", { environment })}
+        </Button>
+      </Group>
+      <Group gap="sm" align="flex-end" mb="lg" display={showsOptions ? undefined : "none"}>
         <NativeSelect
           name="environment"
           label={t("environment")}
           data={environments}
-          defaultValue={asked.environment}
+          value={environment}
+          onChange={(event) => setEnvironment(event.currentTarget.value)}
           flex="1 1 140px"
         />
         <TextInput {...field("cluster", "default")} />
-      </Group>
-      <Group gap="sm" align="flex-end" mb="lg">
         <NativeSelect
           label={t("client")}
           data={[
@@ -72,7 +85,6 @@ function Form({ asked, environments }: { asked: Question; environments: string[]
           </>
         )}
         <TextInput {...field("instance", t("instance_hint"))} />
-        <Button type="submit">{t("explain")}</Button>
       </Group>
     </form>
   );

@@ -45,6 +45,7 @@ export const texts = defineTexts("explain", {
     unread_secret: "{{name}} is secret, and you may not see it.",
     unread_shared: "You may not read the shared application ({{name}}).",
     unread_directive: "An encrypted value in {{name}} selects profiles or imports.",
+    options: "Options ({{environment}})",
   },
   zh: {
     key: "键",
@@ -89,5 +90,6 @@ export const texts = defineTexts("explain", {
     unread_secret: "{{name}} 是机密配置，您无权查看。",
     unread_shared: "您无权读取共享应用（{{name}}）。",
     unread_directive: "{{name}} 中有加密的值用于选择 profile 或导入配置。",
+    options: "选项（{{environment}}）",
   },
 });
