@@ -1,7 +1,6 @@
 // The list of applications, and the page of an application.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Page } from "playwright-core";
 
 import { useConsole } from "./console.ts";
 import { eventually } from "./node.ts";
@@ -52,7 +51,7 @@ test("applications are found while one types, and a star puts one first", async 
   await page.getByRole("heading", { level: 1, name: "shop" }).waitFor();
 });
 
-test("the matrix shows what differs; one click opens a config or the comparison", async () => {
+test("the table shows what differs; one click opens a config or the comparison", async () => {
   for (const [env, port] of [
     ["dev", 2],
     ["test", 1],
@@ -60,7 +59,7 @@ test("the matrix shows what differs; one click opens a config or the comparison"
   ])
     await node.publish(`${env}/shop/default/application.yaml`, `port: ${port}\n`);
   const page = await console.open("/apps/shop");
-  await page.getByRole("link", { name: "application.yaml: dev differs from test, compare" }).click();
+  await page.getByRole("link", { name: "application.yaml: dev differs from test. Compare" }).click();
   await page.waitForURL(/\/compare\?/);
   const { searchParams } = new URL(page.url());
   assert.equal(searchParams.get("from"), "dev/shop/default/application.yaml");
@@ -141,7 +140,7 @@ test("ticked configs are promoted to another environment, and deleted where one 
   await page.getByRole("button", { name: "Delete" }).click();
   await page.getByRole("dialog").getByRole("checkbox", { name: "dev" }).check();
   await page.getByRole("button", { name: "Delete 1 config from dev" }).click();
-  await page.getByRole("link", { name: "routes.json in dev" }).waitFor({ state: "detached" });
+  await page.getByRole("link", { name: "Create routes.json in dev" }).waitFor();
   assert.deepEqual(await node.ask("GET", "configs/prod/shop/default/routes.json"), { a: 1 });
 });
 
@@ -224,7 +223,7 @@ test("the name of a config opens it, and a missing one can be created in its cel
   await page.getByRole("link", { name: "a.properties", exact: true }).click();
   await page.waitForURL(/partial\/staging\/default\/a.properties/);
   await page.goBack();
-  await page.getByRole("link", { name: "Missing in dev: create a.properties" }).click();
+  await page.getByRole("link", { name: "Create a.properties in dev" }).click();
   await page.locator(".cm-content").fill("a=2");
   await page.getByRole("button", { name: "Save draft" }).click();
   await eventually("the draft is saved", () => node.ask("GET", "drafts/dev/partial/default/a.properties"));
@@ -258,14 +257,7 @@ test("keys to connect a program are not lost by choosing another environment or 
   assert.equal(await keys.count(), 2);
 });
 
-// What one sees in the middle of the window.
-const inTheMiddle = (page: Page) =>
-  page.evaluate(
-    () =>
-      document.elementFromPoint(innerWidth / 2, innerHeight / 2)?.closest("tr:not([aria-hidden] *)")?.textContent ?? "",
-  );
-
-test("10,000 configs scroll without a blank", async () => {
+test("10,000 configs are loaded in pages, and each is found by its name", async () => {
   const name = (index: number) => `service-${String(index).padStart(5, "0")}.properties`;
   for (let start = 0; start < 10_000; start += 1000) {
     const configs = Array.from({ length: 1000 }, (_, index) => ({
@@ -276,14 +268,14 @@ test("10,000 configs scroll without a blank", async () => {
   }
   const page = await console.open("/apps/large");
   await page.getByRole("link", { name: `${name(0)} in dev` }).waitFor();
-  const height = await page.evaluate(() => document.documentElement.scrollHeight);
-  for (const part of [0.5, 0.9, 0.2, 0.99]) {
-    await page.evaluate((top) => window.scrollTo(0, top), height * part);
-    await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
-    assert.match(await inTheMiddle(page), /service-\d+/, `at ${part}`);
-  }
+  await page.getByText("Showing 20 of 10000 configs").waitFor();
+  await page.getByRole("button", { name: "Load more configs" }).click();
+  await page.getByRole("button", { name: "Edit a in dev: 59" }).waitFor();
+  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  assert.ok(loaded.filter((url) => url.includes("/v1/releases/")).length <= 60);
   await page.getByRole("searchbox").fill("09999");
   await page.getByRole("link", { name: `${name(9999)} in dev` }).waitFor();
+  await page.getByText("Searched the keys in 60 of 10000 configs").waitFor();
 });
 
 test("names full of markup are only text, and long ones break nothing", async () => {

@@ -20,7 +20,8 @@ test("the config, its application and the list show a gray release, and its inst
   await Promise.all([read("a", "red"), read("b", "red"), read("c", "blue")]);
 
   const page = await console.open("/apps/shop");
-  await page.getByRole("img", { name: "gray release canary" }).click();
+  await page.getByRole("link", { name: "Gray release canary" }).waitFor();
+  await page.getByRole("link", { name: /in \w+, Release 1/ }).click();
   await page.getByText("2 have release 1 · 1 has canary (100% of blue)").waitFor();
   await page.getByRole("link", { name: "View gray release" }).waitFor();
   assert.deepEqual(await violations(page), []);

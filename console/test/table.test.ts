@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { valueInLine } from "../src/editor/valueInLine.ts";
+import { withValue } from "../src/pages/app/values/document.ts";
 import { rowsOf } from "../src/pages/config/table/rows.ts";
 import { addYamlKey, readYaml } from "../src/pages/config/table/yaml.ts";
 
@@ -73,4 +74,32 @@ test("the value of a line is found without its quotation marks and its comment",
     const found = valueInLine(line, format);
     assert.equal(found && line.slice(found.from, found.to), value, line);
   }
+});
+
+test("an edit in place changes only its value, in each format", async () => {
+  for (const [format, text, key, value, written] of [
+    ["json", '{"a": {"id": @}}', "a.id", "12345678901234567890", "12345678901234567890"],
+    ["properties", "a=0\n# c\na = @\n", "a", "2", "2"],
+    ["properties", "\uFEFFa=@\n", "a", "2", "2"],
+    ["properties", "# C:\\\na=@\n", "a", "2", "2"],
+    ["yaml", "\uFEFFa: @\n", "a", "x: y", '"x: y"'],
+    ["env", 'export A=@ # c\r\nB="x\nA=0"\n', "A", "x #y", "'x #y'"],
+    ["env", 'E= # c\nA="@"', "A", '$x"', '\\$x\\"'],
+    ["toml", '[db]\r\n"a b".c = @ # c\r\ns = """\n[x]\n"""', "db.a b.c", "text", '"text"'],
+    ["toml", "l = [\n [1], # ]\n]\n[[s]]\n[s.t]\np = 1\n[[s]]\n[s.t]\np = @", "s[1].t.p", "-2.5", "-2.5"],
+  ] as const) {
+    const changed = await withValue(text.replace("@", "1"), format, { key, section: "" }, value);
+    assert.equal(changed, text.split("@").join(written));
+  }
+});
+
+test("an edit in place finds the document of its profile, and refuses what it cannot write", async () => {
+  const text = (value: number) => `a: 1\nb: |\n  x\n---\nspring.profiles: eu\na: ${value}\n`;
+  assert.equal(await withValue(text(2), "yaml", { key: "a", section: "eu" }, "3"), text(3));
+  for (const [key, section] of [
+    ["b", ""],
+    ["c", "eu"],
+    ["list[0]", ""],
+  ] as const)
+    assert.equal(await withValue(text(2), "yaml", { key, section }, "3"), undefined);
 });

@@ -29,11 +29,11 @@ const appRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/apps/$app",
   validateSearch: parameters({
-    tab: oneOf("configs", "inherited", "instances", "explain", "access", "keys", "connect"),
+    tab: oneOf("configs", "instances", "explain", "access", "keys", "connect"),
     cluster: text, // of the configs shown; absent: default
     q: text,
-    only: oneOf("differences", "drafts"),
-    // The question of the tabs Explain and Inherited keys, as GET /v1/explain takes it.
+    only: oneOf("differences", "drafts", "gray"),
+    // The question of the Explain tab, as GET /v1/explain takes it.
     environment: text,
     key: text,
     profiles: text,

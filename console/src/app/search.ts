@@ -12,13 +12,13 @@ export const oneOf =
   (value: unknown): T | undefined =>
     values.find((one) => one === value);
 
-// Leaves out what is unknown or odd.
+// An invalid value becomes undefined. If it were left out, the router would pass it on unchecked.
 export const parameters =
   <T extends Record<string, (value: unknown) => unknown>>(readers: T) =>
   (search: Record<string, unknown>) =>
     Object.fromEntries(
       Object.entries(readers).flatMap(([name, read]) => {
         const value = read(search[name]);
-        return value === undefined ? [] : [[name, value]];
+        return search[name] === undefined ? [] : [[name, value]];
       }),
     ) as { [K in keyof T]?: NonNullable<ReturnType<T[K]>> };

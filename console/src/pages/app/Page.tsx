@@ -22,7 +22,6 @@ const InstanceTable = lazy(() =>
 const Access = lazy(() => import("./access/Access"));
 const Keys = lazy(() => import("./keys/Keys"));
 const Explain = lazy(() => import("./explain/Explain"));
-const Inherited = lazy(() => import("./inherited/Inherited"));
 const Connect = lazy(() => import("./connect/Connect"));
 const NacosNames = lazy(() => import("./NacosNames"));
 
@@ -37,7 +36,6 @@ export default function App() {
   const applications = useQuery(applicationsQuery).data;
   const about = applications?.find((one) => one.name === app);
   const sharedName = useSharedApplication();
-  const shared = applications?.find((one) => one.name === sharedName && one.name !== app);
 
   if (applications && !about) {
     return (
@@ -54,7 +52,6 @@ export default function App() {
 
   const tabs = [
     reads && "configs",
-    reads && (shared !== undefined || tab === "inherited") && "inherited",
     reads && "instances",
     reads && "explain",
     may("inspect", { application: app }) && "access",
@@ -97,7 +94,6 @@ export default function App() {
           <Tabs.Panel value="configs">
             <Configs app={app} matrix={matrix} />
           </Tabs.Panel>
-          <Tabs.Panel value="inherited">{shared && <Inherited app={app} sharedApplication={shared.name} />}</Tabs.Panel>
           <Tabs.Panel value="instances">
             <InstanceTable application={app} />
           </Tabs.Panel>

@@ -4,7 +4,6 @@ export const texts = defineTexts("application", {
   en: {
     applications: "Applications",
     configs: "Configs",
-    inherited: "Inherited keys",
     instances: "Instances",
     explain: "Explain",
     access: "Access",
@@ -18,7 +17,6 @@ export const texts = defineTexts("application", {
   zh: {
     applications: "应用",
     configs: "配置",
-    inherited: "继承的键",
     instances: "实例",
     explain: "值的来源",
     access: "权限",

@@ -1,5 +1,5 @@
 import { lazy, Suspense, useDeferredValue, useEffect, useMemo, useState } from "react";
-import { ActionIcon, Badge, Button, EmptyState, Skeleton, TextInput } from "@mantine/core";
+import { ActionIcon, Button, EmptyState, Group, Skeleton, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Link, useNavigate } from "@tanstack/react-router";
 import { IconPlus, IconSearch, IconStar, IconStarFilled, IconUpload } from "@tabler/icons-react";
@@ -15,7 +15,7 @@ import { Failure } from "../../components/Failure";
 import { Page } from "../../components/Page";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
-import { useDraftCounts } from "./activity";
+import { useActivityColumns } from "./activityColumns";
 import classes from "./Apps.module.css";
 import { isOfExample } from "./example/definition";
 import { useMayUseExample } from "./example/permission";
@@ -31,55 +31,49 @@ const Import = lazy(() => import("../../import/Import"));
 
 type Application = Schemas["Application"];
 
-function useColumns(drafts: Map<string, number>, favourites: ReadonlySet<string>): Column<Application>[] {
+function useColumns(rowCount: number, favourites: ReadonlySet<string>): Column<Application>[] {
   const t = useTexts(texts);
   const times = useStore(changeTimes);
   const changedAt = ({ name, changed = "" }: Application) => [changed, times.get(name) ?? ""].sort()[1] ?? "";
   return [
     {
-      id: "favourite",
-      title: <IconStar size={14} aria-label={t("favourite")} />,
-      width: 44,
-      align: "center",
-      cell: ({ name }) => (
-        <ActionIcon
-          size={24}
-          aria-label={t(favourites.has(name) ? "remove_favourite" : "add_favourite", { name })}
-          color={favourites.has(name) ? "yellow" : "gray"}
-          onClick={() => toggleFavourite(name)}
-        >
-          {favourites.has(name) ? <IconStarFilled size={15} /> : <IconStar size={15} />}
-        </ActionIcon>
-      ),
-    },
-    {
       id: "name",
       title: t("name"),
       sort: (row) => row.name,
       cell: ({ name, description }) => (
-        <>
-          <Link to="/apps/$app" params={{ app: name }} className={classes.name} title={description || name}>
+        <Group gap={0} wrap="nowrap">
+          <ActionIcon
+            size={24}
+            mr="xs"
+            aria-label={t(favourites.has(name) ? "remove_favourite" : "add_favourite", { name })}
+            color={favourites.has(name) ? "yellow" : "gray"}
+            onClick={() => toggleFavourite(name)}
+          >
+            {favourites.has(name) ? <IconStarFilled size={15} /> : <IconStar size={15} />}
+          </ActionIcon>
+          <Link
+            to="/apps/$app"
+            params={{ app: name }}
+            className={`${classes.name} ellipsis`}
+            title={description || name}
+          >
             {name}
           </Link>
-          <SharedBadge application={name} />
-        </>
+          <div>
+            <SharedBadge application={name} />
+          </div>
+        </Group>
       ),
     },
-    { id: "team", title: t("team"), wide: true, sort: (row) => row.team ?? "", cell: (row) => row.team },
+    { id: "team", title: t("team"), width: "10%", wide: true, sort: (row) => row.team ?? "", cell: (row) => row.team },
+    ...useActivityColumns(rowCount),
     {
       id: "changed",
       title: t("changed"),
-      width: 150,
+      width: 130,
       wide: true,
       sort: changedAt,
       cell: (row) => changedAt(row) && <Time at={changedAt(row)} />,
-    },
-    {
-      id: "drafts",
-      title: t("drafts"),
-      width: 90,
-      sort: (row) => drafts.get(row.name) ?? 0,
-      cell: ({ name }) => drafts.has(name) && <Badge color="orange">{drafts.get(name)}</Badge>,
     },
   ];
 }
@@ -89,11 +83,11 @@ function Applications({ all, text }: { all: Application[]; text: string }) {
   const navigate = useNavigate();
   const favourites = useFavourites();
   const hasTeams = all.some((one) => one.team);
-  const columns = useColumns(useDraftCounts(), favourites).filter(({ id }) => hasTeams || id !== "team");
   const rows = useMemo(() => {
     const found = all.filter(({ name, team = "" }) => [name, team].some((one) => one.toLowerCase().includes(text)));
     return [...found.filter((one) => favourites.has(one.name)), ...found.filter((one) => !favourites.has(one.name))];
   }, [all, text, favourites]);
+  const columns = useColumns(rows.length, favourites).filter(({ id }) => hasTeams || id !== "team");
   if (rows.length === 0) return <EmptyState mt="xl" icon={<IconSearch size={32} />} title={t("none", { text })} />;
   return (
     <DataTable

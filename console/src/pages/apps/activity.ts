@@ -1,10 +1,14 @@
-// The open drafts of each application. Asked for after the list is shown.
+// What is going on in each application. It comes from one list of each kind, however many applications there are.
 import { useMemo } from "react";
 import { useQuery } from "@tanstack/react-query";
 
+import { applicationsOf, openRequestsQuery } from "../../api/changeRequests";
 import { api, askAll, type Schemas } from "../../api/client";
 import { dependsOnListed } from "../../api/dependencies";
+import { allGrayQuery } from "../../api/gray";
+import { isComplete, programsOf, useInstances, type Instance } from "../../api/instances";
 import { parseKey } from "../../api/keys";
+import { useMay } from "../../api/rights";
 
 export const draftsQuery = {
   queryKey: ["drafts"],
@@ -12,14 +16,41 @@ export const draftsQuery = {
   meta: dependsOnListed<Schemas["Draft"][]>("draft", (all) => all.map(({ key }) => key)),
 };
 
-export function useDraftCounts(): Map<string, number> {
-  const drafts = useQuery(draftsQuery).data;
-  return useMemo(() => {
-    const counts = new Map<string, number>();
-    for (const { key } of drafts ?? []) {
-      const { app } = parseKey(key);
-      counts.set(app, (counts.get(app) ?? 0) + 1);
-    }
-    return counts;
-  }, [drafts]);
+function groupBy<T>(items: readonly T[], namesOf: (item: T) => string[]) {
+  const groups = new Map<string, T[]>();
+  for (const item of items)
+    for (const name of namesOf(item)) if (!groups.get(name)?.push(item)) groups.set(name, [item]);
+  return groups;
+}
+
+const applicationOf = ({ key }: { key: string }) => [parseKey(key).app];
+
+// Instances in different environments can have the same name and address.
+export const programsIn = (instances: readonly Instance[]) =>
+  [...groupBy(instances, ({ key }) => [parseKey(key).env]).values()].flatMap(programsOf);
+
+// The items of an application. undefined: not known, because the list has not loaded or the user may not see them.
+function useByApplication<T>(
+  { data, isError }: { data: T[] | undefined; isError: boolean },
+  namesOf: (item: T) => string[],
+  permission: Schemas["Permission"],
+) {
+  const may = useMay();
+  const groups = useMemo(() => data && groupBy(data, namesOf), [data, namesOf]);
+  return (application: string) =>
+    !groups || isError ? undefined : (groups.get(application) ?? (may(permission, { application }) ? [] : undefined));
+}
+
+export function useActivity() {
+  const may = useMay();
+  const { data, isError } = useInstances({});
+  const requests = useQuery({ ...openRequestsQuery, enabled: may("read_draft") });
+  return {
+    instancesOf: useByApplication({ data: data?.items, isError }, applicationOf, "read"),
+    hasAllInstances: data !== undefined && isComplete(data),
+    hasTooManyInstances: data?.isCut === true,
+    graysOf: useByApplication(useQuery({ ...allGrayQuery, refetchInterval: false }), applicationOf, "read"),
+    requestsOf: useByApplication(requests, applicationsOf, "read_draft"),
+    draftsOf: useByApplication(useQuery(draftsQuery), applicationOf, "read_draft"),
+  };
 }

@@ -24,6 +24,7 @@ interface Props {
   check: { problems: readonly Problem[]; hasErrors: boolean };
   isOutdated: boolean;
   published: (now: PublishedNow) => void;
+  submitted?: (() => void) | undefined; // as a release, a rollout or a change request
   save: ((instead?: number) => Promise<number>) | undefined; // the text as a draft: its revision
   mayPublish: boolean;
   startGray: () => void; // with the text as it is
@@ -38,6 +39,7 @@ export function Panel({
   check,
   isOutdated,
   published,
+  submitted,
   save,
   mayPublish,
   startGray,
@@ -52,6 +54,7 @@ export function Panel({
           newest={newest}
           isOutdated={isOutdated}
           published={published}
+          submitted={submitted}
           save={save}
           mayPublish={mayPublish}
           startGray={startGray}

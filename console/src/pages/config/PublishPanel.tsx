@@ -34,6 +34,7 @@ interface Props {
   isOutdated: boolean; // the config was published after the text was opened
   close: () => void;
   published: (now: PublishedNow) => void;
+  submitted?: (() => void) | undefined; // as a release, a rollout or a change request
   save: (() => Promise<number>) | undefined;
   mayPublish: boolean;
   startGray: () => void;
@@ -49,6 +50,7 @@ export function PublishPanel({
   isOutdated,
   close,
   published,
+  submitted,
   save,
   mayPublish,
   startGray,
@@ -106,6 +108,7 @@ export function PublishPanel({
       if (way === "request") await propose(line, String(fields.get("description")));
       else if (way === "emergency") await publish("", line, abort.signal);
       else await publish(line, undefined, abort.signal);
+      submitted?.();
     } catch (failure) {
       if (abort.signal.aborted) return;
       if (isConflict(failure))

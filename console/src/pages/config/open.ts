@@ -43,12 +43,18 @@ export async function loadVersion(
 
 // What was typed here last and is not saved; else the user's own draft; else what is live. Another person's draft is
 // opened only when it is asked for.
-export async function open(client: QueryClient, key: ConfigKey, user: string, seesDrafts: boolean): Promise<Opened> {
+export async function open(
+  client: QueryClient,
+  key: ConfigKey,
+  user: string,
+  seesDrafts: boolean,
+  { restoresTyped = true } = {},
+): Promise<Opened> {
   const loading = import("../../editor/merge"); // wanted when the page is closed: that waits for nothing
   const newest = await client.fetchQuery({ ...newestQuery(key), staleTime: 2000 });
   const saved = seesDrafts ? await client.fetchQuery({ ...draftQuery(key), staleTime: 2000 }) : null;
   const { join } = await loading;
-  const kept = findKept(key);
+  const kept = restoresTyped && findKept(key);
   if (kept) {
     const origin =
       !kept.from || kept.from.revision === newest?.revision

@@ -15,13 +15,19 @@ export interface Sheet extends Content, ReturnType<typeof createSheet> {
 }
 
 export function useSheet(key: ConfigKey, opened: Opened, isSecret: boolean): Sheet {
+  const sheet = useTemporarySheet(key, opened);
+  useKept(key, sheet, useStore(sheet.content), isSecret);
+  return sheet;
+}
+
+// Its text is neither kept in the browser nor shared with other tabs.
+export function useTemporarySheet(key: ConfigKey, opened: Opened): Sheet {
   const editor = useRef<EditorHandle>(null);
   const [start, setStart] = useState(opened.text);
   const [sheet] = useState(() =>
     createSheet(key, opened, (text) => (editor.current ? editor.current.replace(text) : setStart(text))),
   );
   const content = useStore(sheet.content);
-  useKept(key, sheet, content, isSecret);
 
   return useMemo(
     () => ({ ...content, ...sheet, isUnsaved: content.text !== storedText(content), editor, start }),

@@ -16,8 +16,9 @@ import { getRouteApi } from "@tanstack/react-router";
 import { useMay } from "../../../api/rights";
 import { Failure } from "../../../components/Failure";
 import { useTexts } from "../../../i18n";
-import { clustersOf, hasDifference, hasDraft, rowId } from "./matrix";
-import { MatrixTable } from "./MatrixTable";
+import { useGroups } from "../values/useGroups";
+import { ValueTable } from "../values/ValueTable";
+import { rowId } from "./matrix";
 import { texts } from "./texts";
 import type { Matrix } from "./useMatrix";
 
@@ -28,7 +29,7 @@ const Promote = lazy(() => import("../../../promote/Promote"));
 
 const nothing: ReadonlySet<string> = new Set();
 
-// All configs of the application against all its environments.
+// The application's values, with their filters and the actions for selected configs.
 export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
   const t = useTexts(texts);
   const may = useMay();
@@ -38,20 +39,8 @@ export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
   const text = useDeferredValue(typed.trim().toLowerCase());
   const [selected, select] = useState(nothing);
   const [dialog, setDialog] = useState<"delete" | "promote">();
-  const { environments, rows, isReady, error, retry } = matrix;
-
-  const clusters = useMemo(() => clustersOf(rows), [rows]);
-  const ofCluster = useMemo(() => rows.filter((row) => row.cluster === cluster), [rows, cluster]);
-  const shown = useMemo(
-    () =>
-      ofCluster.filter(
-        (row) =>
-          row.name.toLowerCase().includes(text) &&
-          (only !== "differences" || hasDifference(row)) &&
-          (only !== "drafts" || hasDraft(row)),
-      ),
-    [ofCluster, text, only],
-  );
+  const { rows, isReady, error, retry } = matrix;
+  const { environments, clusters, groups, shared } = useGroups(app, cluster, matrix);
   const chosen = useMemo(() => rows.filter((row) => selected.has(rowId(row))), [rows, selected]);
 
   const show = (search: { cluster?: string; only?: typeof only; q?: string }) =>
@@ -68,16 +57,21 @@ export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
 
   if (error) return <Failure error={error} retry={retry} />;
   if (!isReady) return <Skeleton h={240} />;
-  if (rows.length === 0)
-    return <EmptyState mt="xl" icon={<IconFileCode size={36} />} title={t("empty")} description={t("empty_advice")} />;
+  const empty = rows.length === 0 && (
+    <EmptyState my="xl" icon={<IconFileCode size={36} />} title={t("empty")} description={t("empty_advice")} />
+  );
+  if (empty && groups.length === 0) return empty;
 
   const options = [
-    { value: "", label: `${t("all")} ${ofCluster.length}` },
-    { value: "differences", label: `${t("with_differences")} ${ofCluster.filter(hasDifference).length}` },
-    { value: "drafts", label: `${t("with_drafts")} ${ofCluster.filter(hasDraft).length}` },
+    { value: "", label: t("all") },
+    { value: "differences", label: t("with_differences") },
+    { value: "drafts", label: t("with_drafts") },
+    { value: "gray", label: t("with_gray") },
   ];
   return (
     <>
+      {empty}
+      {shared.error && <Failure error={shared.error} retry={() => void shared.refetch()} mb="md" />}
       <Group mb="md" gap="sm">
         <TextInput
           value={typed}
@@ -109,17 +103,11 @@ export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
           />
         )}
       </Group>
-      {shown.length > 0 ? (
-        <MatrixTable
-          app={app}
-          environments={environments}
-          rows={shown}
-          selected={may("edit_draft", { application: app }) ? selected : undefined}
-          select={select}
-        />
-      ) : (
-        <EmptyState mt="xl" icon={<IconSearch size={32} />} title={t("none")} />
-      )}
+      <ValueTable
+        key={[cluster, ...environments].join("/")}
+        {...{ app, cluster, environments, groups, text, only, select }}
+        selected={may("edit_draft", { application: app }) ? selected : undefined}
+      />
       <ActionBar opened={chosen.length > 0} onClose={() => select(nothing)} aria-label={t("actions")}>
         <Text size="sm" px="xs">
           {t("selected", { count: chosen.length })}

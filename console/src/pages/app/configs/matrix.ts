@@ -8,14 +8,12 @@ export type Draft = Schemas["Draft"];
 export interface Cell {
   config?: Config; // what is published
   draft?: Draft;
-  joined?: boolean; // the next column has the same content, except for environment-specific keys
   differs?: string; // the next environment that has this config, with other values
 }
 
 export interface Row {
   cluster: string;
   name: string;
-  secret: boolean;
   cells: Record<string, Cell>; // by environment
 }
 
@@ -40,9 +38,7 @@ function compareWithNext(row: Row, environments: readonly string[], differs: Dif
     const next = environments.slice(at + 1).find((one) => row.cells[one]?.config);
     if (!next) return;
     const isSame = !cell.config.secret && row.cells[next]?.config?.md5 === cell.config.md5;
-    const isDifferent = !isSame && differs(rowId(row), environment, next);
-    if (isDifferent) cell.differs = next;
-    cell.joined = isDifferent === false && next === environments[at + 1];
+    if (!isSame && differs(rowId(row), environment, next)) cell.differs = next;
   });
 }
 
@@ -53,25 +49,18 @@ export function toMatrix(
   differs: Differs,
 ): Row[] {
   const rows = new Map<string, Row>();
-  const cellOf = (key: string): [Row, Cell] => {
+  const cellOf = (key: string): Cell => {
     const { env, cluster, name } = parseKey(key);
     const id = rowId({ cluster, name });
     let row = rows.get(id);
-    if (!row) rows.set(id, (row = { cluster, name, secret: false, cells: {} }));
-    return [row, (row.cells[env] ??= {})];
+    if (!row) rows.set(id, (row = { cluster, name, cells: {} }));
+    return (row.cells[env] ??= {});
   };
-  for (const config of configs) {
-    const [row, cell] = cellOf(config.key);
-    cell.config = config;
-    row.secret ||= config.secret;
-  }
-  for (const draft of drafts) cellOf(draft.key)[1].draft = draft;
+  for (const config of configs) cellOf(config.key).config = config;
+  for (const draft of drafts) cellOf(draft.key).draft = draft;
   for (const row of rows.values()) compareWithNext(row, environments, differs);
   return [...rows.values()].sort((a, b) => order.compare(a.name, b.name));
 }
-
-export const hasDifference = (row: Row) => Object.values(row.cells).some((cell) => cell.differs);
-export const hasDraft = (row: Row) => Object.values(row.cells).some((cell) => cell.draft);
 
 export interface Drafted {
   draft: Draft;

@@ -1,5 +1,5 @@
-// A matrix has hundreds of links at a time. Plain ones are drawn many times quicker than the router's; the table has one
-// listener that opens them without loading the console again.
+// The table has hundreds of links. Plain ones render many times faster than the router's, and one listener on the table
+// opens them without reloading the console.
 import type { MouseEvent } from "react";
 import { useRouter } from "@tanstack/react-router";
 

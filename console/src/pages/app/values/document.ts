@@ -1,0 +1,59 @@
+// The values of one config, under IDs that are the same in every environment.
+import type { Format } from "../../../editor/types";
+import { addKey, canAddKeys, entriesOf, replaceValue } from "../../config/table/entries";
+import type { Entry } from "../../config/table/entry";
+
+export interface KeyName {
+  key: string;
+  section: string; // in a config with several documents: the profile, or "#2"; "" for the main document
+}
+
+export interface Value extends Entry, KeyName {
+  line: number;
+}
+
+export type Values = ReadonlyMap<string, Value>;
+
+export const idOf = ({ section, key }: KeyName) => `${section}\n${key}`;
+
+export const hasKeys = (format: Format) => format !== "text" && format !== "xml";
+
+const separators: Partial<Record<Format, RegExp>> = { yaml: /^---(\s|$)/, properties: /^[#!]---\s*$/ };
+const profileKey = /^spring\.(config\.activate\.on-profile|profiles)(\[\d+\])?$/;
+
+async function documentsOf(text: string, format: Format) {
+  const lines = text.split("\n");
+  const documents: Omit<Value, "section">[][] = [[]];
+  let [line, end] = [0, 0];
+  for (const entry of await entriesOf(text, format)) {
+    while (end <= entry.from) {
+      const passed = lines[line++] ?? "";
+      end += passed.length + 1;
+      if (separators[format]?.test(passed)) documents.push([]);
+    }
+    documents.at(-1)?.push({ ...entry, line });
+  }
+  return documents.filter((entries) => entries.length > 0);
+}
+
+// If a key is repeated, its last value counts.
+export async function valuesOf(text: string, format: Format): Promise<Values> {
+  const values = (await documentsOf(text, format)).flatMap((entries, index) => {
+    const profiles = entries.filter(({ key }) => profileKey.test(key)).map(({ value }) => value);
+    const section = profiles.join(", ") || (index > 0 ? `#${index + 1}` : "");
+    return entries.map((entry) => ({ ...entry, section }));
+  });
+  return new Map(values.map((value) => [idOf(value), value]));
+}
+
+// Not a list item: it would replace the whole inherited list.
+export const canAdd = ({ key, section }: KeyName, format: Format) =>
+  canAddKeys(format) && section === "" && !key.includes("[");
+
+// Leaves all other bytes unchanged. undefined: the change has to be made in the editor.
+export async function withValue(text: string, format: Format, name: KeyName, value: string) {
+  const found = (await valuesOf(text, format)).get(idOf(name));
+  if (!found && !canAdd(name, format)) return undefined;
+  const next = found ? replaceValue(text, found, value) : await addKey(text, format, name.key, value);
+  return next !== undefined && (await valuesOf(next, format)).get(idOf(name))?.value === value ? next : undefined;
+}

@@ -1,0 +1,97 @@
+// The keys of a config as rows, with the value that each environment has, and the values that are on their way.
+import { sealedPattern } from "../../../api/sealed";
+import type { KeyName, Value, Values } from "./document";
+
+export type Origin = "own" | "default" | "shared";
+
+export interface Layer {
+  config: string;
+  origin: Origin;
+  values: Values;
+  // What would replace `values`: the draft (gray: undefined), or a gray release.
+  next: { gray: string | undefined; values: Values }[];
+}
+
+export interface Column {
+  layers: Layer[]; // in order of priority
+  siblings: Values[];
+  state: "published" | "absent" | "secret" | "unknown"; // what it means if no layer has a key
+}
+
+export interface KeyCell {
+  value: (Value & Pick<Layer, "config" | "origin">) | undefined;
+  overrides: string | undefined; // the shared value
+  next: { gray: string | undefined; value: string | undefined }[];
+  state: Column["state"];
+  differsFrom?: number; // the nearest column to the left that has a value
+}
+
+export interface KeyRow extends KeyName {
+  id: string;
+  cells: KeyCell[];
+  isPublished: boolean; // in any environment
+  differs: boolean;
+}
+
+export const hasSealed = (value: string | undefined) => sealedPattern().test(value ?? "");
+
+// Lists are not merged: the first layer that has one provides all of it.
+const listOf = (id: string) => id.replace(/\[\d[^]*/, "");
+
+function merge(layers: readonly Layer[], siblings: readonly Values[]) {
+  const merged = new Map<string, NonNullable<KeyCell["value"]>>();
+  for (const { config, origin, values } of layers) {
+    const above = origin === "shared" ? [merged, ...siblings] : [];
+    const taken = new Set(above.flatMap((one) => [...one.keys()].map(listOf)));
+    for (const [id, value] of values) if (!taken.has(listOf(id))) merged.set(id, { ...value, config, origin });
+  }
+  return merged;
+}
+
+function resolve({ layers, siblings, state }: Column) {
+  const live = merge(layers, siblings);
+  const shared = layers.filter(({ origin }) => origin === "shared");
+  const coming = layers.flatMap((layer) =>
+    layer.next.map(({ gray, values }) => {
+      const replaced = layers.map((one) => (one === layer ? { ...layer, values } : one));
+      return { gray, values: merge(replaced, siblings) };
+    }),
+  );
+  const cellOf = (id: string): KeyCell => {
+    const value = live.get(id);
+    const overridden = value && value.origin !== "shared" ? shared.find(({ values }) => values.has(id)) : undefined;
+    const next = coming.map(({ gray, values }) => ({ gray, value: values.get(id)?.value }));
+    return {
+      value,
+      overrides: overridden?.values.get(id)?.value,
+      next: next.filter((one) => one.value !== value?.value),
+      state,
+    };
+  };
+  return { all: [live, ...coming.map(({ values }) => values)].flatMap((values) => [...values]), cellOf };
+}
+
+// Equal secrets have different ciphertexts, so these are not compared.
+function markDifferences(cells: KeyCell[]) {
+  let left: { column: number; value: string } | undefined;
+  for (const [column, cell] of cells.entries()) {
+    if (!cell.value || hasSealed(cell.value.value)) continue;
+    if (left && left.value !== cell.value.value) cell.differsFrom = left.column;
+    left = { column, value: cell.value.value };
+  }
+}
+
+// In the order of the documents; keys that are only inherited come last.
+export function keyRowsOf(columns: readonly Column[]): KeyRow[] {
+  const resolved = columns.map(resolve);
+  const all = resolved.flatMap((column) => column.all);
+  const names = new Map([...all.filter(([, value]) => value.origin !== "shared"), ...all]);
+  return [...names].map(([id, { key, section }]) => {
+    const cells = resolved.map(({ cellOf }) => cellOf(id));
+    markDifferences(cells);
+    const isPublished = cells.some(({ value }) => value);
+    const isMissing = isPublished && cells.some(({ value, state }) => !value && state === "published");
+    const differs = isMissing || cells.some(({ differsFrom }) => differsFrom !== undefined);
+    return { id, key, section, cells, isPublished, differs };
+  });
+}

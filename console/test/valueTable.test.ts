@@ -1,0 +1,284 @@
+// The values on an application's page, and editing them in place.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Page } from "playwright-core";
+
+import { violations } from "./axe.ts";
+import { useConsole } from "./console.ts";
+import { Fleet } from "./fleet.ts";
+import { eventually } from "./node.ts";
+import { goTo, quiet } from "./quiet.ts";
+
+const password = "a-long-password-1";
+const console = useConsole({ prepare: (node) => node.addUser("ben", password, { role: "admin" }) });
+const { node } = console;
+
+const published = (key: string) => node.ask<string>("GET", `configs/${key}`);
+const button = (page: Page, name: string) => page.getByRole("button", { name });
+const row = (page: Page, key: string) =>
+  page.getByRole("row").filter({ has: page.getByRole("rowheader", { name: key, exact: true }) });
+
+const hasKeys = (page: Page, ...keys: string[]) =>
+  eventually("these keys are listed", async () => {
+    assert.deepEqual(await page.locator("th[scope=row] > :first-child").allTextContents(), keys);
+    return true;
+  });
+
+// Types a value into a cell. Returns the preview.
+async function change(page: Page, cell: string, value: string) {
+  await button(page, cell).click();
+  await page.keyboard.type(value);
+  await page.keyboard.press("Enter");
+  await page.getByRole("dialog").locator(".cm-line", { hasText: value }).first().waitFor();
+  return page.getByRole("dialog");
+}
+
+async function submit(page: Page, name = "Publish to dev") {
+  await button(page, name).click();
+  await page.getByRole("dialog").waitFor({ state: "detached" });
+}
+
+// Opens a page, and records which contents it requests.
+async function openWatched(path: string) {
+  const page = await console.open("/search");
+  const requested: string[] = [];
+  page.on("request", (request) => {
+    const found = /\/v1\/(?:releases|configs|drafts|unseal|merged|explain)\/([^?]+)/.exec(request.url());
+    if (found) requested.push(found[1]!);
+  });
+  await goTo(page, path);
+  return { page, requested };
+}
+
+test("differences, missing keys, drafts and gray releases are marked, and the filters are in the address", async () => {
+  await node.publish("dev/shop/default/a.yaml", "port: 80\npool: 5\ndebug: true\n");
+  await node.publish("prod/shop/default/a.yaml", "pool: 20 # busy\nport: 80\n");
+  await node.ask("PUT", "drafts/dev/shop/default/a.yaml", "port: 81\npool: 5\ndebug: true\n");
+  await node.ask("PUT", "gray/prod/shop/default/a.yaml?gray=canary", { content: "pool: 30\nport: 80\n", percent: 10 });
+  const page = await console.open("/apps/shop");
+  await button(page, "Edit pool in prod: 20 Differs from dev").waitFor();
+  await button(page, "Add debug in prod: missing").waitFor();
+  await row(page, "port").getByText("→ 81 draft").waitFor();
+  await row(page, "pool").getByText("→ 30 canary").waitFor();
+  assert.deepEqual(await violations(page), []);
+  assert.deepEqual((await node.ask<{ items: [] }>("GET", "instances")).items, [], "the console is not an instance");
+
+  for (const [filter, ...keys] of [
+    ["Drafts", "port"],
+    ["Rolling out", "pool"],
+    ["Differences", "pool", "debug"],
+  ] as const) {
+    await page.getByRole("radiogroup").getByText(filter).click();
+    await hasKeys(page, ...keys);
+  }
+  await page.getByRole("searchbox").fill("PO");
+  await hasKeys(page, "pool");
+  await page.reload();
+  await hasKeys(page, "pool");
+
+  const phone = await console.open("/apps/shop", { language: "zh", width: 390, dark: true });
+  await button(phone, "修改 dev 环境的 pool").click();
+  await quiet(phone);
+  assert.deepEqual(await violations(phone), []);
+  assert.ok(await phone.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+});
+
+test("a value is changed by keyboard after a preview, and all other bytes stay the same", async () => {
+  const key = "dev/keys/default/a.yaml";
+  const text = (size: number) => `# pool\r\npool:\r\n    idle: 1\r\n    size:  '${size}'  # keep small\r\n`;
+  await node.publish(key, text(5));
+  const page = await console.open("/apps/keys");
+  await button(page, "Edit pool.idle in dev").focus();
+  for (const pressed of ["ArrowDown", "Enter", "7", "Enter"]) await page.keyboard.press(pressed);
+  await page.locator(".cm-line", { hasText: "'7'" }).waitFor();
+  assert.deepEqual(await violations(page, "[role=dialog]"), []);
+  assert.equal(await published(key), text(5));
+  await page.keyboard.press("Enter");
+  await button(page, "Edit pool.size in dev: 7").and(page.locator(":focus")).waitFor();
+  assert.equal(await published(key), text(7));
+  await button(page, "Undo").click();
+  await button(page, "Edit pool.size in dev: 5").waitFor();
+});
+
+test("a value that violates the schema is not published, and stays in its cell until it is canceled", async () => {
+  const key = "dev/strict/default/a.yaml";
+  await node.publish(key, "pool: 5\nwait: 1\n");
+  await node.ask("PUT", `schemas/${key}`, { properties: { pool: { type: "integer" } } });
+  const page = await console.open("/apps/strict");
+  await (await change(page, "Edit pool in dev", "many")).getByText(/integer/).waitFor();
+  assert.ok(await button(page, "Publish to dev").isDisabled());
+  await page.keyboard.press("Escape");
+  await page.reload();
+  const input = page.getByRole("textbox", { name: "pool in dev" });
+  assert.equal(await input.inputValue(), "many");
+  await input.press("Escape");
+  await change(page, "Edit wait in dev", "2");
+  await submit(page);
+  assert.equal(await published(key), "pool: 5\nwait: 2\n");
+});
+
+test("a release that arrives just before the publish is merged, not overwritten", async () => {
+  const key = "dev/race/default/a.yaml";
+  await node.publish(key, "pool: 5\n\nwait: 1\n");
+  const page = await console.open("/apps/race");
+  const dialog = await change(page, "Edit pool in dev", "6");
+  await page.route(
+    /v1\/configs\/dev/,
+    async (route) => {
+      await node.publish(key, "pool: 5\n\nwait: 2\n");
+      await route.continue();
+    },
+    { times: 1 },
+  );
+  const answer = page.waitForResponse(/v1\/configs\/dev/);
+  await button(page, "Publish to dev").click();
+  assert.equal((await answer).status(), 412);
+  await dialog.getByRole("button", { name: /^Merge/ }).click();
+  await submit(page);
+  assert.equal(await published(key), "pool: 6\n\nwait: 2\n");
+});
+
+test("another user's draft is neither replaced nor published", async () => {
+  const key = "dev/busy/default/a.yaml";
+  await node.publish(key, "pool: 5\nwait: 1\n");
+  await node.ask("PUT", `drafts/${key}`, "pool: 5\nwait: 9\n", await node.logIn("ben", password));
+  const page = await console.open("/apps/busy");
+  const dialog = await change(page, "Edit pool in dev", "6");
+  await button(page, "Save draft").click();
+  await dialog.getByText("wait: 9").waitFor();
+  await dialog.getByRole("button", { name: "Close" }).click();
+  await submit(page);
+  assert.equal(await published(key), "pool: 6\nwait: 1\n");
+  assert.equal(await node.ask("GET", `drafts/${key}`), "pool: 5\nwait: 9\n");
+});
+
+test("edits add up in the user's own draft, and can be continued in the editor", async () => {
+  await node.publish("dev/batch/default/a.toml", "pool = 5\nwait = 1\n");
+  const page = await console.open("/apps/batch");
+  await change(page, "Edit pool in dev", "6");
+  await submit(page, "Save draft");
+  await row(page, "pool").getByText("→ 6 draft").waitFor();
+  await (await change(page, "Edit wait in dev", "2")).getByText("includes your saved draft").waitFor();
+  await submit(page, "Open in editor");
+  for (const hasText of ["pool = 6", "wait = 2"]) await page.locator(".cm-line", { hasText }).waitFor();
+});
+
+test("with approvals, an edit becomes a change request, which the table and the list link to", async () => {
+  const key = "prod/bank/default/a.yaml";
+  await node.publish(key, "pool: 5\n");
+  await node.ask("PUT", "environments/prod", { approvals: 1 });
+  const page = await console.open("/apps/bank");
+  const dialog = await change(page, "Edit pool in prod", "6");
+  await dialog.getByRole("textbox", { name: "Title" }).fill("Larger pool");
+  await page.keyboard.press("Enter");
+  await page.getByRole("heading", { level: 1, name: "Larger pool" }).waitFor();
+  assert.equal(await published(key), "pool: 5\n");
+  await page.goBack();
+  await page.getByRole("link", { name: "Change request #1" }).waitFor();
+  await button(page, "Edit pool in prod: 5").waitFor();
+  await goTo(page, "/apps?q=bank");
+  await page.getByRole("row", { name: "bank" }).getByRole("link", { name: "#1" }).waitFor();
+});
+
+test("with required steps, an edit becomes a rollout, whose progress the table and the list show", async (t) => {
+  const key = "staging/fleet/default/a.yaml";
+  await node.publish(key, "pool: 5\n");
+  await node.ask("PUT", "environments/staging", { steps: { every: "1h" } });
+  const fleet = await new Fleet(node, key).start(3);
+  t.after(() => fleet.stop());
+  const page = await console.open("/apps/fleet");
+  await change(page, "Edit pool in staging", "6");
+  await submit(page, "Publish to staging");
+  await page.getByRole("region", { name: /^rollout-/ }).waitFor();
+  await page.goBack();
+  await button(page, "Edit pool in staging: 5").waitFor();
+  await row(page, "pool")
+    .getByText(/→ 6 rollout-/)
+    .waitFor();
+  await page.getByRole("img", { name: "Step 1 of 5" }).waitFor();
+  await goTo(page, "/apps?q=fleet");
+  for (const name of ["3 instances", "staging · 1 instance"]) await page.getByRole("link", { name }).waitFor();
+});
+
+test("the list does not show an incomplete count of instances as exact, or as zero", async () => {
+  for (const app of ["part-a", "part-b"]) await node.publish(`dev/${app}/default/a.yaml`, "pool: 0\n");
+  await new Fleet(node, "dev/part-a/default/a.yaml").start(2, { waits: false });
+  const { items } = await node.ask<{ items: object[] }>("GET", "instances");
+  const page = await console.open("/search");
+  let missing = [2];
+  await page.route(/v1\/instances\?/, (route) => route.fulfill({ json: { items, missing_nodes: missing } }));
+  await goTo(page, "/apps?q=part-");
+  await page.getByRole("link", { name: "At least 2 instances 2 refused" }).waitFor();
+  const unknown = page.getByRole("row", { name: "part-b" }).getByText("unknown");
+  await unknown.waitFor();
+  missing = [];
+  await page.getByRole("link", { name: /^2 instances/ }).waitFor();
+  assert.equal(await unknown.count(), 0);
+});
+
+test("secret configs and their drafts are not requested, and encrypted values stay encrypted", async () => {
+  await node.publish("dev/vault/default/secret.yaml", "token: hunter1\n", "secret=true");
+  await node.ask("PUT", "drafts/dev/vault/default/secret.yaml", "token: hunter2\n");
+  const { sealed } = await node.ask<{ sealed: string }>("POST", "seal/dev/vault", "hunter3");
+  const key = "dev/vault/default/db.yaml";
+  await node.publish(key, `password: ${sealed}\npool: 5\n`);
+  const { page, requested } = await openWatched("/apps/vault");
+  await page.getByText("Secret config. Open it").waitFor();
+  await row(page, "password").getByRole("link", { name: "encrypted" }).waitFor();
+  assert.deepEqual(requested, [key]);
+  assert.doesNotMatch(await page.content(), /hunter/);
+  await change(page, "Edit pool in dev", "6");
+  await submit(page);
+  const { content } = await node.ask<{ content: string }>("GET", `releases/${key}?version=2`);
+  assert.equal(content, `password: ${sealed}\npool: 6\n`);
+});
+
+test("a viewer gets links instead of inputs, and only the environments that the role covers", async () => {
+  await node.publish("dev/seen/default/a.yaml", "wait: 1\npool: 5\n");
+  await node.addUser("vera", password, { role: "viewer", application: "seen", environment: "dev" });
+  const page = await console.open("/apps/seen", { username: "vera", password });
+  await hasKeys(page, "wait", "pool");
+  assert.deepEqual(await page.locator("thead th").allTextContents(), ["Config / key", "dev"]);
+  await row(page, "pool").getByRole("link", { name: "5" }).click();
+  await page.waitForURL(/a\.yaml\?line=2$/);
+});
+
+test("a large config is loaded on request, and a text config is not loaded", async () => {
+  const lines = Array.from({ length: 10_000 }, (_, index) => `key${index}=value${index}\n`);
+  await node.publish("dev/huge/default/a.properties", lines.join(""));
+  await node.publish("dev/huge/default/nginx.conf", "events {}\n");
+  const { page, requested } = await openWatched("/apps/huge");
+  for (const note of ["This config is large", "Not a key-value format"]) await page.getByText(note).waitFor();
+  assert.deepEqual(requested, []);
+  await button(page, "Keys in a.properties").click();
+  await button(page, "Show more keys (9960 left)").waitFor();
+  await page.getByRole("searchbox").fill("key9999");
+  await hasKeys(page, "key9999");
+});
+
+test("overriding a key in a cluster keeps the other keys of the default cluster", async () => {
+  await node.publish("dev/sites/default/a.yaml", "pool: 5 # small\nwait: 1\n");
+  await node.publish("dev/sites/eu/b.yaml", "zone: eu\n");
+  const page = await console.open("/apps/sites?cluster=eu");
+  await (await change(page, "Override pool in dev: 5 default cluster", "6")).getByText("its own copy").waitFor();
+  await submit(page);
+  assert.equal(await published("dev/sites/eu/a.yaml"), "pool: 6 # small\nwait: 1\n");
+  assert.equal(await published("dev/sites/default/a.yaml"), "pool: 5 # small\nwait: 1\n");
+});
+
+test("inherited keys are those that the application gets, and are overridden in its own config", async () => {
+  await node.publish("dev/application/default/application.yml", "hosts: [a, b]\nredis:\n  wait: 200\n");
+  await node.publish("dev/mail/default/application.properties", "hosts[0]=c\n");
+  const page = await console.open("/apps/mail?tab=inherited"); // a bookmark from 1.0.0
+  await hasKeys(page, "hosts[0]", "redis.wait");
+  await change(page, "Override redis.wait in dev: 200 shared", "500");
+  await submit(page);
+  await page.getByText("overrides shared 200").waitFor();
+  assert.equal(await published("dev/mail/default/application.properties"), "hosts[0]=c\nredis.wait=500\n");
+
+  await node.addApplication("blank");
+  await goTo(page, "/apps/blank");
+  await change(page, "Override redis.wait in dev", "300");
+  await submit(page);
+  assert.equal(await published("dev/blank/default/application.yml"), "redis:\n  wait: 300\n");
+});
