@@ -39,7 +39,7 @@ test("applications are found while one types, and a star puts one first", async 
   await node.addApplication("billing", { team: "finance" });
   const page = await console.open("/apps");
   const names = () => page.getByRole("table").getByRole("link").allTextContents();
-  await page.getByRole("button", { name: "Add shop to favourites" }).click();
+  await page.getByRole("button", { name: "Add shop to favorites" }).click();
   await eventually("shop is first", async () => (await names())[0] === "shop");
   await page.keyboard.press("Tab");
   await page.getByRole("searchbox").fill("finance");
@@ -195,7 +195,7 @@ test("the lines to connect a program name a config and a key that exist; refusal
     await (await codeOf(name)).getByText("dev/guided/default/shop-prod.yaml").waitFor();
   await (await codeOf("Nacos")).getByText("nacos:shop-prod.yaml?group=guided").waitFor();
   await (await codeOf("Java")).getByText('getConfig("shop-prod")').waitFor();
-  await (await codeOf("Spring Boot")).getByText("spring.config.import and the value shop-prod.yaml").waitFor();
+  await (await codeOf("Spring Boot")).getByText("Set spring.config.import to shop-prod.yaml").waitFor();
   for (const name of ["Go", "Python", "Node.js", "C++"]) {
     await (await codeOf(name)).getByText('"dev/guided"').waitFor();
     await (await codeOf(name)).getByText(`CONFIG_CENTER_SERVER=${console.url}`).waitFor();
@@ -211,9 +211,9 @@ test("the lines to connect a program name a config and a key that exist; refusal
 
   const { key } = await node.ask<{ key: string }>("POST", "keys", { application: "guided", environment: "prod" });
   await assert.rejects(node.ask("GET", "configs/dev/guided/default/nginx.conf", undefined, key), /403/);
-  await page.getByText("which may not read guided in dev").waitFor();
+  await page.getByText("which cannot read guided in dev").waitFor();
   await assert.rejects(node.ask("GET", "configs/dev/guided/default/nginx.conf", undefined, "ck_wrong"), /401/);
-  await page.getByText("has sent no access key, or a wrong one").waitFor();
+  await page.getByText("did not send a valid access key").waitFor();
 });
 
 test("the name of a config opens it, and a missing one can be created in its cell", async () => {
@@ -233,10 +233,10 @@ test("a new access key is not lost by leaving the page", async () => {
   const page = await console.open("/apps/shop?tab=keys");
   await page.getByRole("button", { name: "New access key" }).click();
   await page.getByRole("button", { name: "Create", exact: true }).click();
-  await page.getByText("It is not shown again").waitFor();
+  await page.getByText("It will not be shown again").waitFor();
   page.once("dialog", (question) => void question.dismiss());
   await page.getByRole("tab", { name: "Configs" }).click();
-  await page.getByText("It is not shown again").waitFor();
+  await page.getByText("It will not be shown again").waitFor();
   await page.getByRole("button", { name: "I have copied it" }).click();
   await page.getByRole("tab", { name: "Configs" }).click();
   await page.getByRole("link", { name: "application.yaml in dev" }).waitFor();
@@ -317,9 +317,9 @@ test("an application shows its part of a Nacos group", async () => {
 test("an application is opened for reading without a credential", async () => {
   await node.publish("dev/opened/default/a.yaml", "a: 1");
   const page = await console.open("/apps/opened?tab=access");
-  await page.getByText("Readable without a credential in").click();
+  await page.getByText("Allow anonymous reads in").click();
   await page.getByRole("option", { name: "dev" }).click();
   await page.getByRole("button", { name: "Save" }).click();
-  await page.getByText("This application needs no credential").waitFor();
+  await page.getByText("This application allows anonymous reads").waitFor();
   assert.equal((await fetch(`${node.url}/v1/configs/dev/opened/default/a.yaml`)).status, 200);
 });

@@ -96,7 +96,7 @@ test("another person's draft is shown, never replaced unseen", async () => {
   const bob = await node.logIn("bob", "a long password");
   await justBefore(page, "PUT", "/v1/drafts/", () => node.ask("PUT", `drafts/${key}`, settings(7070, 5), bob));
   await page.getByTitle("Copy this line").first().click();
-  await page.getByRole("alert").getByText("bob has changed the draft in the meantime").waitFor();
+  await page.getByRole("alert").getByText("bob changed the draft in the meantime").waitFor();
   await page.getByText("port: 7070").waitFor();
   assert.equal(await draft(key), settings(7070, 5));
 

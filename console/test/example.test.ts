@@ -75,7 +75,7 @@ test("a load that fails half-way says so, and offers the removal", async () => {
   await node.ask("PUT", "schemas/prod/*/*/*", '{"required": ["team"]}');
   const page = await console.open("/apps");
   await load(page);
-  await page.getByText("Only a part of the example was loaded.").waitFor();
+  await page.getByText("The example was only partly loaded.").waitFor();
   await remove(page);
   assert.deepEqual(
     (await contents()).map((one) => one["pattern"]),

@@ -35,12 +35,12 @@ test("an application is deleted with the configs that the preview names; past ap
   await node.ask("PUT", "environments/dev", { approvals: 1 });
   const page = await console.open("/apps/old");
   await page.getByRole("button", { name: "More", exact: true }).click();
-  await page.getByRole("menuitem", { name: "Delete the application" }).click();
-  await page.getByRole("button", { name: "Delete in an emergency" }).click();
+  await page.getByRole("menuitem", { name: "Delete application" }).click();
+  await page.getByRole("button", { name: "Emergency delete" }).click();
   await page.getByLabel("Why is this an emergency?").fill("the service is closed");
   await page.getByText("Config dev/old/default/a.yaml").waitFor();
   assert.deepEqual(await violations(page), []);
-  await page.getByLabel("Type the name of the application").fill("old");
+  await page.getByLabel("Type the application's name").fill("old");
   await page.getByRole("button", { name: "Delete", exact: true }).click();
   await page.waitForURL(/\/apps$/);
   assert.deepEqual((await node.ask<{ items: unknown[] }>("GET", "configs?application=old")).items, []);

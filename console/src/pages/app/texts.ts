@@ -9,10 +9,10 @@ export const texts = defineTexts("application", {
     access: "Access",
     keys: "Access keys",
     connect: "Connect",
-    nacos_names: "Nacos groups and Data IDs that are mapped to this application:",
+    nacos_names: "Nacos groups and Data IDs mapped to this application:",
     team: "Team: {{name}}",
-    not_found: "Application “{{name}}” does not exist, or you have no permission to read it",
-    not_found_advice: "An administrator can grant you a role for it.",
+    not_found: "Application “{{name}}” does not exist, or you do not have access to it",
+    not_found_advice: "Ask an administrator for access.",
   },
   zh: {
     applications: "应用",
@@ -25,6 +25,6 @@ export const texts = defineTexts("application", {
     nacos_names: "映射到此应用的 Nacos 分组和 Data ID：",
     team: "团队：{{name}}",
     not_found: "应用“{{name}}”不存在，或您没有查看权限",
-    not_found_advice: "可以请管理员授权。",
+    not_found_advice: "请联系管理员授权。",
   },
 });

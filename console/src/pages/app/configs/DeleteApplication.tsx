@@ -14,21 +14,21 @@ import { defineTexts, useTexts } from "../../../i18n";
 
 const texts = defineTexts("delete_application", {
   en: {
-    title: "Delete the application {{app}}",
-    goes_with_it: "This is deleted with it",
+    title: "Delete application {{app}}",
+    goes_with_it: "This also deletes",
     kept: "Not deleted: {{names}}",
-    advice: "The history is kept. A rollback can bring back the configs, but nothing else.",
+    advice: "The history is kept. A rollback can restore the configs, but nothing else.",
     in_use_one: "{{count}} instance would lose {{key}}",
     in_use_other: "{{count}} instances would lose {{key}}",
-    may_have_more: "There may be more instances: a node has not answered, or has just started.",
+    may_have_more: "There may be more instances: a node did not respond, or just started.",
     protected:
-      "An environment with its configs requires approvals or steps, or is frozen. Delete the configs there first.",
-    emergency: "Delete in an emergency",
+      "This application has configs in an environment that is frozen or requires approvals or steps. Delete those configs first.",
+    emergency: "Emergency delete",
     emergency_reason: "Why is this an emergency?",
-    confirm: "Type the name of the application",
+    confirm: "Type the application's name to confirm",
     cancel: "Cancel",
     delete: "Delete",
-    done: "The application {{app}} was deleted.",
+    done: "Application {{app}} deleted.",
   },
   zh: {
     title: "删除应用 {{app}}",
@@ -40,7 +40,7 @@ const texts = defineTexts("delete_application", {
     protected: "其配置所在的某个环境要求审批或分批发布，或处于封网时间。请先删除该环境中的配置。",
     emergency: "紧急删除",
     emergency_reason: "紧急原因",
-    confirm: "请输入应用名称",
+    confirm: "请输入应用名称以确认",
     cancel: "取消",
     delete: "删除",
     done: "已删除应用 {{app}}。",

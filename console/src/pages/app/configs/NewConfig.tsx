@@ -16,11 +16,11 @@ const texts = defineTexts("new-config", {
   en: {
     title: "New config",
     name: "Name",
-    name_advice: "With its extension. In Apollo this is a namespace, in Nacos a Data ID.",
+    name_advice: "Include the extension. Apollo calls this a namespace, and Nacos a Data ID.",
     format: "Format",
     environment: "Environment",
     cluster: "Cluster",
-    cluster_advice: "A variant for one site; “default” for all others",
+    cluster_advice: "Keep “default” unless this config is for one site only",
     exists: "A config with this name already exists in {{environment}}.",
     create: "Create and edit",
     cancel: "Cancel",

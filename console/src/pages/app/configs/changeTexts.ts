@@ -2,17 +2,17 @@ import { defineTexts } from "../../../i18n";
 
 export const texts = defineTexts("changes", {
   en: {
-    publish_title: "Publish drafts together",
+    publish_title: "Publish drafts",
     publish: "Publish",
     publish_to_one: "Publish {{count}} config to {{environments}}",
     publish_to_other: "Publish {{count}} configs to {{environments}}",
     open_request: "Open a change request",
-    one_environment: "A change request can only contain configs of one environment",
+    one_environment: "A change request can only cover one environment",
     published_version: "Release {{version}}",
     nothing_published: "Nothing published",
-    draft_of: "Draft of {{author}}",
+    draft_of: "Draft by {{author}}",
     old_base: "based on release {{version}}",
-    secret_hidden: "The content of a secret config is not shown here. Open the config to see it.",
+    secret_hidden: "This config is secret. Open it to see its content.",
     tick: "Publish {{name}} to {{environment}}",
     comment: "Comment (optional)",
 
@@ -21,18 +21,19 @@ export const texts = defineTexts("changes", {
     deleted_one: "{{count}} config deleted",
     deleted_other: "{{count}} configs deleted",
     take_back: "Undo",
-    taken_back: "The change was undone",
+    taken_back: "Change undone",
 
     delete_title: "Delete configs",
     delete_where: "Environments",
-    delete_advice: "Programs can no longer read these configs. The history is kept, and you can undo the deletion.",
+    delete_advice:
+      "Applications will no longer be able to read these configs. Their history is kept, so you can undo this.",
     delete_one: "Delete {{count}} config from {{environments}}",
     delete_other: "Delete {{count}} configs from {{environments}}",
     remove: "Delete",
     cancel: "Cancel",
   },
   zh: {
-    publish_title: "一起发布草稿",
+    publish_title: "批量发布草稿",
     publish: "发布",
     publish_to_other: "发布 {{count}} 个配置到 {{environments}}",
     open_request: "提交变更申请",

@@ -3,7 +3,7 @@ import { defineTexts } from "../../../i18n";
 export const texts = defineTexts("matrix", {
   en: {
     recent_changes: "Recent changes",
-    back_to_time: "Back to a time",
+    back_to_time: "Restore to a point in time",
     filter: "Filter by key or config",
     cluster: "Cluster",
     all: "All",
@@ -13,11 +13,11 @@ export const texts = defineTexts("matrix", {
 
     empty: "No configs yet",
     empty_advice:
-      "A config is a file that the application reads, for example application.yaml. Its content can differ between environments.",
+      "A config is a file that the application reads, such as application.yaml. Each environment has its own copy.",
     new: "New config",
     import: "Import",
     more: "More",
-    delete_application: "Delete the application",
+    delete_application: "Delete application",
     promote: "Promote to environment",
     compare: "Compare environments",
     export: "Export {{environment}}",

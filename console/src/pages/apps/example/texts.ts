@@ -6,19 +6,19 @@ export const texts = defineTexts("example", {
     load_what:
       "This creates PetClinic: {{number}} applications with a history, a change request and a gray release. Their configs are in {{environments}}.",
     load_safe:
-      "It creates no users and changes no settings. You can remove it on the page Applications; the history and the audit log keep their records.",
+      "It does not create users or change settings. You can remove it later on the Applications page; the history and the audit log are kept.",
     load_demo: "To see it with reviewers and running instances, run",
     load: "Load",
-    load_incomplete: "Only a part of the example was loaded.",
+    load_incomplete: "The example was only partly loaded.",
     nothing_changed: "Nothing was changed",
-    application_exists: "An application “{{name}}” already exists.",
-    no_environment: "The example needs the environment {{name}}.",
+    application_exists: "An application named “{{name}}” already exists.",
+    no_environment: "The example needs an environment named {{name}}.",
     protected_environment: "{{name}} has approvals or freeze times, which the example does not bypass.",
     remove_title: "Remove the example",
     remove_what:
-      "This deletes {{names}} with all their configs, drafts and schemas, also those that you have added. Their change requests are withdrawn.",
+      "This deletes {{names}} with all their configs, drafts and schemas, including any that you added, and withdraws their change requests.",
     remove: "Remove",
-    remove_incomplete: "The example, or a part of it, is still there.",
+    remove_incomplete: "The example was not fully removed.",
     cancel: "Cancel",
   },
   zh: {
