@@ -128,7 +128,7 @@ export function useActivityColumns(rowCount: number): Column<Schemas["Applicatio
         const count = draftsOf(name)?.length;
         if (!count) return <Nothing isKnown={count === 0} />;
         return (
-          <Badge color="yellow" leftSection={<IconPencil size={12} />}>
+          <Badge color="caution" leftSection={<IconPencil size={12} />}>
             {count}
           </Badge>
         );

@@ -97,7 +97,7 @@ export function Configs({ from, to, rows, drafts, opened: chosen, open }: Props)
             {draft && (
               <Badge
                 size="sm"
-                color="yellow"
+                color="caution"
                 visibleFrom="sm"
                 leftSection={<IconPencil size={11} />}
                 style={{ flex: "none" }}

@@ -49,7 +49,7 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
       {drafts.length > 0 && may("edit_draft", { application: app }) && (
         <Button
           variant="light"
-          color="orange"
+          color="caution"
           leftSection={<IconPencil size={16} />}
           onClick={() => setDialog("drafts")}
         >

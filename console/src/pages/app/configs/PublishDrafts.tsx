@@ -121,7 +121,7 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
                   {draft.author} · <Time at={draft.time} />
                 </Text>
                 {config && draft.base_version < config.version && (
-                  <Badge color="orange">{t("old_base", { version: draft.base_version })}</Badge>
+                  <Badge color="caution">{t("old_base", { version: draft.base_version })}</Badge>
                 )}
               </Group>
               {config?.secret ? <Alert py="xs">{t("secret_hidden")}</Alert> : <DraftDifference {...item} />}

@@ -35,7 +35,7 @@ function UseWarning({ id }: { id: string }) {
   });
   if (!data?.in_use && !data?.missing_nodes) return null;
   return (
-    <Alert color="orange" p="xs" mb="sm">
+    <Alert color="caution" p="xs" mb="sm">
       {data.in_use ? (
         <>
           {t("in_use")} <Time at={data.last_used} />
@@ -136,7 +136,7 @@ function useColumns(withApplications: boolean): Column<Key>[] {
             </Text>
           )}
           {replace && (
-            <Badge color="orange" display="flex" tt="none" title={t(replace)}>
+            <Badge color="caution" display="flex" tt="none" title={t(replace)}>
               {t(replace)}
             </Badge>
           )}

@@ -1,4 +1,4 @@
-import { Fragment, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { ActionIcon, Button, Skeleton } from "@mantine/core";
 import { IconChevronDown, IconChevronRight, IconLock } from "@tabler/icons-react";
 
@@ -7,6 +7,7 @@ import { useMay } from "../../../api/rights";
 import { useUser } from "../../../api/session";
 import { Failure } from "../../../components/Failure";
 import { useTexts } from "../../../i18n";
+import { breakable } from "./breakable";
 import { ConfigCell } from "./ConfigCell";
 import { hasKeys } from "./document";
 import type { Edit } from "./edits";
@@ -36,15 +37,6 @@ interface Props {
 
 const firstKeys = 40;
 const moreKeys = 200;
-
-// Long keys wrap after their dots.
-const breakable = (key: string) =>
-  key.split(/(?<=\.)/).map((part, index) => (
-    <Fragment key={index}>
-      {part}
-      <wbr />
-    </Fragment>
-  ));
 
 // One config: its heading, and a row for each key.
 export function ConfigRows(props: Props) {

@@ -5,6 +5,7 @@ import { IconCheck, IconEqualNot, IconX } from "@tabler/icons-react";
 import { parseKey } from "../../../api/keys";
 import { SealedText } from "../../../components/SealedText";
 import type { TranslateOf } from "../../../i18n";
+import { breakable } from "./breakable";
 import { canAdd } from "./document";
 import { cellId, focusCell, setTyped, useTyped, type Edit, type Target } from "./edits";
 import { hasSealed, type KeyCell, type KeyRow } from "./keyRows";
@@ -33,7 +34,7 @@ function Shown({ value, t }: { value: string | undefined; t: Props["t"] }) {
     );
   return (
     <code className={classes.text} title={value.length > 40 ? value : undefined}>
-      {value}
+      {breakable(value)}
     </code>
   );
 }

@@ -1,0 +1,12 @@
+import { Fragment } from "react";
+
+// Lets a key or a URL wrap after its punctuation rather than within a word.
+export const breakable = (text: string) =>
+  text.length > 200
+    ? text
+    : text.split(/(?<=[./,])/).map((part, index) => (
+        <Fragment key={index}>
+          {index > 0 && <wbr />}
+          {part}
+        </Fragment>
+      ));
