@@ -44,7 +44,7 @@ test("a request of 15 configs has a summary and reviewers, and Approve is one cl
   await page.getByText("Approved", { exact: true }).waitFor();
   await page.getByRole("textbox", { name: "Review", exact: true }).fill("Not before Monday");
   await page.getByRole("button", { name: "Request changes" }).click();
-  await page.getByText("ben requested changes").waitFor();
+  await page.getByRole("status").getByText("ben requested changes").waitFor();
 
   const authors = await console.open("/changes?show=review");
   await authors.getByRole("link", { name: "Wait longer" }).click();
