@@ -6,7 +6,8 @@ import { createServer, type ListenOptions, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-const program = process.env["CONFIG_CENTER_BINARY"] ?? join(import.meta.dirname, "../../build/release/config-center");
+export const program =
+  process.env["CONFIG_CENTER_BINARY"] ?? join(import.meta.dirname, "../../build/release/config-center");
 
 // Only ends a hang: tests wait for events.
 export const TIMEOUT = Number(process.env["TIMEOUT"] ?? 120_000);

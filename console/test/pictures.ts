@@ -1,15 +1,15 @@
-// Takes the pictures of the README and the documentation, in both languages: npm run pictures
+// Takes the pictures of the documentation, in both languages: npm run pictures
 // Only some of them: npm run pictures -- start gray
-import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 
 import { Console } from "./console.ts";
 import { Fleet } from "./fleet.ts";
-import type { Server } from "./node.ts";
+import { eventually, type Server } from "./node.ts";
+import { quiet } from "./quiet.ts";
+import { pastClock, requireFonts, root, savePicture } from "./studio.ts";
 
-const root = join(import.meta.dirname, "../..");
 const samples = join(root, "tests/data/petclinic-config");
 
 // What the people in the pictures have written, and the buttons that are pressed.
@@ -38,7 +38,10 @@ type Words = (typeof words)["en"];
 const shop = (place: string, { pool = 10, timeout = 200 } = {}) =>
   `pool:\n  size: ${pool}\nredis:\n  host: redis.${place}.example.com\n  timeout: ${timeout}\n`;
 
-async function fill(node: Server, said: Words) {
+const HOUR = 60;
+const DAY = 24 * HOUR;
+
+async function fill(node: Server, said: Words, setMinutesAgo: (minutes: number) => void) {
   const user = async (name: string, ...grants: object[]) => {
     await node.addUser(name, "a password of pictures", ...grants);
     const token = await node.logIn(name, "a password of pictures");
@@ -55,59 +58,56 @@ async function fill(node: Server, said: Words) {
   await user("maria", { role: "viewer" }, { role: "operator" });
   const comment = (text: string) => `comment=${encodeURIComponent(text)}`;
 
-  for (const place of ["dev", "staging", "prod"]) {
+  for (const [place, days] of Object.entries({ dev: 6, staging: 5, prod: 4 })) {
+    setMinutesAgo(days * DAY);
     for (const file of readdirSync(samples).filter((one) => one.endsWith(".yml")))
       await node.publish(`${place}/petclinic/default/${file}`, readFileSync(join(samples, file), "utf8"));
   }
+  setMinutesAgo(3 * DAY);
   await node.publish("prod/shop/default/tokens.properties", "api.token=t0ps3cret\n", "secret=true");
   await node.publish("prod/shop/default/limits.yaml", "orders:\n  per-minute: 600\n");
+  setMinutesAgo(2 * DAY);
   await node.publish("staging/shop/default/application.yaml", shop("staging", { pool: 20, timeout: 800 }));
+  setMinutesAgo(DAY);
   await node.publish("prod/shop/default/application.yaml", shop("prod"));
 
+  setMinutesAgo(5 * HOUR);
   const gateway = readFileSync(join(samples, "api-gateway.yml"), "utf8").replace("8080", "8090");
   await anna("PUT", `configs/dev/petclinic/default/api-gateway.yml?${comment(said.taken)}`, gateway);
   await node.ask("PUT", "drafts/staging/petclinic/default/api-gateway.yml", gateway);
+  setMinutesAgo(47);
   const gray = { content: "orders:\n  per-minute: 900\n", comment: said.sale };
   const limits = "prod/shop/default/limits.yaml";
-  const fleets = await Promise.all(
-    [limits, "prod/shop/default/application.yaml"].map((key) => new Fleet(node, key).start(10)),
-  );
-  const steps = { percents: [50, 100], every: "5m", then_promote: true };
+  const steps = { percents: [50, 100], every: "1h", then_promote: true };
   await lilei("PUT", `gray/${limits}?gray=canary`, { ...gray, percent: 25, steps });
+  setMinutesAgo(26);
   await lilei(
     "PUT",
     `configs/prod/shop/default/application.yaml?${comment(said.slow)}`,
     shop("prod", { timeout: 500 }),
   );
+  setMinutesAgo(12);
   await node.ask("PUT", "environments/prod", { approvals: 1 });
   await anna("POST", "change-requests", {
     title: said.smaller,
     description: said.why,
     configs: [{ key: "prod/shop/default/application.yaml", content: shop("prod", { pool: 3, timeout: 500 }) }],
   });
-  return fleets;
+  setMinutesAgo(0);
+  return Promise.all([limits, "prod/shop/default/application.yaml"].map((key) => new Fleet(node, key).start(10)));
 }
 
-// With 256 colours a picture has a third of the size. The most frequent ones stay exact: the octree alone makes light grey
-// white. The build of the documentation has installed Pillow.
-function reduceColours(file: string) {
-  const script = `import sys; from PIL import Image
-full = Image.open(sys.argv[1]).convert("RGB")
-frequent = [colour for _, colour in sorted(full.getcolors(1 << 24), reverse=True)[:64]]
-exact = {colour: 192 + number for number, colour in enumerate(frequent)}
-small = full.quantize(192, Image.Quantize.FASTOCTREE)
-small.putpalette((small.getpalette() + [0] * 576)[:576] + [part for colour in frequent for part in colour])
-small.putdata([exact.get(colour, near) for colour, near in zip(full.get_flattened_data(), small.tobytes())])
-small.save(sys.argv[1], optimize=True)`;
-  const env = { PYTHONPATH: join(root, "build/release/documentation/packages"), ...process.env };
-  execFileSync("/usr/bin/python3", ["-c", script, file], { env });
-}
-
+requireFonts();
 for (const language of ["en", "zh"] as const) {
   const said = words[language];
   const sample = new Console();
-  await sample.start();
-  const fleets = await fill(sample.node, said);
+  const clock = pastClock(7 * DAY);
+  await sample.start({ ...clock.environment, CONFIG_CENTER_SECURITY_JWT_EXPIRATION: "8d" });
+  const fleets = await fill(sample.node, said, clock.setMinutesAgo);
+  await eventually(
+    "the node knows all instances",
+    async () => !(await sample.node.ask<{ filling?: boolean }>("GET", "instances?limit=1")).filling,
+  );
 
   const take = async (
     name: string,
@@ -122,17 +122,15 @@ for (const language of ["en", "zh"] as const) {
     await page.getByText(shown).first().waitFor();
     await act?.(page);
     await page.mouse.move(0, 0);
-    await page.waitForTimeout(3000); // until nothing moves
-    const file = join(root, `docs/images/console-${name}-${language}.png`);
-    await page.screenshot({ path: file, animations: "disabled" });
+    await quiet(page);
+    savePicture(`console-${name}-${language}.png`, [{ png: await page.screenshot({ animations: "disabled" }) }]);
     await page.context().close();
-    reduceColours(file);
   };
   const press = (name: string | RegExp) => (page: Page) => page.getByRole("button", { name }).first().click();
 
   await take("start", 566, "/", "8090");
   await take("rollback", 560, "/", "8090", press(said.rollBack));
-  await take("application", 668, "/apps/petclinic", "api-gateway.yml");
+  await take("application", 720, "/apps/shop", "per-minute");
   await take("publish", 800, "/apps/petclinic/staging/default/api-gateway.yml", "8090", (page) =>
     page.keyboard.press("Control+Enter"),
   );
