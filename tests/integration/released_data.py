@@ -61,6 +61,7 @@ def add_configs(admin):
     admin.publish(REVIEWED, "orders: 1\n")
     for version in (1, 2, 3):
         admin.publish(MESSAGES, messages(version))
+    admin.publish("dev/shop/default/shop.env", "POOL=8\n", format="env")
     admin.publish(DELETED, "{}")
     admin.delete(config(DELETED), expect=200)
     admin.put(draft("dev/shop/default/next.toml"), "ready = false\n", expect=(200, 201))
