@@ -197,7 +197,7 @@ def test_refusal_shows_the_earlier_release_and_stays_visible(admin, cli, program
     assert program.shows("version", "state") == [(3, "applied")]
     listed = cli("instances", program.key)
     assert "release 2: the pool is empty" in listed.stdout
-    assert " last refused release 2: the pool is empty\n" in listed.stderr, "a terminal cuts the table off"
+    assert " last refused release 2: the pool is empty\\x1B" in listed.stderr, "a terminal cuts the table"
     assert "the pool is empty" not in program.node.output()
 
 

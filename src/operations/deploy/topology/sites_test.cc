@@ -157,11 +157,11 @@ TEST_F(Sites, HaveObserversThatNeitherFoundTheClusterNorBecomeVoters) {
 
 TEST_F(Sites, AreDeployedAfterTheVotersOneObserverAfterTheOther) {
   const Stages all = stages();
-  EXPECT_THAT(
-      names_of(all),
-      ElementsAre("backup", "install", "package", "configure", "no longer", "app", "app, one after the other",
-                  "load_balancer", "joining of singapore", "app of singapore", "app of singapore, one after the other",
-                  "load_balancer of singapore", "exporters", "alertmanager", "prometheus", "nodes no longer"));
+  EXPECT_THAT(names_of(all),
+              ElementsAre("backup", "install", "package", "configure", "downgrade", "no longer", "app",
+                          "app, one after the other", "load_balancer", "joining of singapore", "app of singapore",
+                          "app of singapore, one after the other", "load_balancer of singapore", "exporters",
+                          "alertmanager", "prometheus", "nodes no longer"));
   EXPECT_EQ(all.front().steps.size(), 3u) << "only the voters make backups";
   EXPECT_TRUE(std::ranges::find(all, "app of singapore, one after the other", &Stage::name)->one_host_after_the_other);
 }
