@@ -17,7 +17,10 @@ from history import FAILED, OK, UNKNOWN, Release
 from linearize import linearize
 
 
-def check(operations, final):
+def check(operations, final, skipped_versions=0):
+    """After a restore, the versions of a new config begin above `skipped_versions`."""
+    if skipped_versions:
+        operations, final = _renumbered(operations, final, skipped_versions)
     problems, resolved = [], list(_resolved(operations, final))
     problems += _final_is_what_was_done(operations, final)
     problems += _final_histories_are_whole(final)
@@ -28,6 +31,14 @@ def check(operations, final):
     problems += _watches_are_whole(operations, final)
     problems += _is_linearizable(resolved)
     return problems
+
+
+def _renumbered(operations, final, skipped):
+    def lower(each, **more):
+        return dataclasses.replace(each, version=each.version and each.version - skipped, **more)
+
+    operations = [lower(op, changes=[*map(lower, op.changes)]) for op in operations]
+    return operations, {key: [*map(lower, releases)] for key, releases in final.items()}
 
 
 def _is_linearizable(operations):

@@ -137,11 +137,11 @@ def wait_for_changes(workload, since=None, what="changes are acknowledged"):
     wait_until(lambda: workload.acknowledged(since) >= 3, what, 60)
 
 
-def judge(group, workload, done=None):
+def judge(group, workload, done=None, skipped_versions=0):
     revision = group.wait_one()
     workload.drain(revision)
     operations, final = workload.operations, workload.final()
-    problems = check(operations, final)
+    problems = check(operations, final, skipped_versions)
     if problems:
         save(group.folder / "history", operations, final)
         (group.folder / "problems").write_text("\n".join(problems))

@@ -14,6 +14,12 @@ class Images:
     agent: str
 
 
+def load_image(packages, kind, name):
+    """`packages` has the output of script/package."""
+    image = subprocess.check_output([ROOT / "script/image", packages, kind, name])
+    subprocess.run([TESTKUBE, "load", "-"], input=image, check=True, stdout=subprocess.DEVNULL)
+
+
 def load_images(program, folder):
     """config-center-agent must be beside the program. The tag is a hash of both,
     so that a cluster that stays up gets each build once."""
@@ -24,6 +30,5 @@ def load_images(program, folder):
     if images.agent not in run(TESTKUBE, "images").stdout:
         run(ROOT / "script/package", "--binary", program, "--agent", agent, "--output", folder)
         for kind, name in dataclasses.asdict(images).items():
-            image = subprocess.check_output([ROOT / "script/image", folder, kind, name])
-            subprocess.run([TESTKUBE, "load", "-"], input=image, check=True, stdout=subprocess.DEVNULL)
+            load_image(folder, kind, name)
     return images

@@ -5,32 +5,38 @@ import os
 import pathlib
 import sys
 
-sys.path.append(str(pathlib.Path(__file__).parent.parent / "integration"))
-sys.path.append(str(pathlib.Path(__file__).parent.parent / "cluster"))
+TESTS = pathlib.Path(__file__).parent.parent
+sys.path += [str(TESTS / folder) for folder in ("integration", "cluster", "kubernetes", ".")]
 
 import pytest
 
-pytest.register_assert_rewrite("processes", "shop")  # before they are imported
+pytest.register_assert_rewrite("installed", "processes", "shop")  # before they are imported
 # ruff: noqa: E402
 
 import previous_release
 from command import Command
-from processes import Processes
+from node import BINARY
 from reports import pytest_runtest_makereport  # noqa: F401 (a hook)
 from shop import Shop
 
 
-@pytest.fixture
-def cluster(tmp_path):
-    """It runs the previous release."""
+@pytest.fixture(autouse=True)
+def previous_program(tmp_path):
     program = previous_release.PROGRAM
     assert os.path.exists(program), f"{program} is missing: script/test --upgrade builds it"
     assert Command(tmp_path, program=program)("--version").stdout.split()[1] == previous_release.VERSION
-    with contextlib.closing(Processes(tmp_path)) as cluster:
-        yield cluster.start()
+
+
+@pytest.fixture(scope="session")
+def packages(tmp_path_factory):
+    """The folder with the packages of this version. As for tests/hosts, CONFIG_CENTER_TEST_PACKAGES can name one."""
+    if given := os.environ.get("CONFIG_CENTER_TEST_PACKAGES"):
+        return pathlib.Path(given).resolve()
+    return previous_release.pack(previous_release.ROOT, BINARY, tmp_path_factory.mktemp("packages"))
 
 
 @pytest.fixture
 def shop(cluster, tmp_path):
+    """Each file has its own `cluster`, which runs the previous release."""
     with contextlib.closing(Shop(cluster.group, cluster.balancer, tmp_path / "clients")) as shop:
         yield shop.start()

@@ -83,24 +83,14 @@ class Processes:
         return {each["key"] for each in newest["configs"]}
 
     def transfer_leadership(self, number):
-        self._remote(NEW, [self.group[number]])("cluster", "transfer", number)
+        self._remote(self.group[number])("cluster", "transfer", number)
         assert self.group.wait_leader() == number
-
-    def compare_checksums(self):
-        """Nothing may change meanwhile."""
-        self.group.wait_one()
-        for program in (OLD, NEW):
-            self._remote(program, self.group)("cluster", "status", "--checksum")
-
-    def versions(self):
-        """{number: the release that the node runs}"""
-        return {node.number: self.group.ask(node.number)["version"] for node in self.group}
 
     # --- their parts ---
 
     def _stop(self, number):
         node = self.group[number]
-        self._remote(NEW, [node])("cluster", "check")
+        self._remote(node)("cluster", "check")
         node.stop()
         return node
 
@@ -121,6 +111,5 @@ class Processes:
         settings = {f"CONFIG_CENTER_{name.upper()}": str(value) for name, value in node.settings.items()}
         return Command(node.folder, program=program, DATA_DIR=str(node.data), **settings)
 
-    def _remote(self, program, nodes):
-        variables = {"CONFIG_CENTER_SERVER": ",".join(node.url for node in nodes)}
-        return Command(self._folder / "home", program=program, CONFIG_CENTER_TOKEN=self.group.token, **variables)
+    def _remote(self, node):
+        return Command(self._folder / "home", node, NEW, CONFIG_CENTER_TOKEN=self.group.token)

@@ -2,9 +2,11 @@
 
 Nothing here starts or stops a node, so it does not depend on how the cluster is installed."""
 
+import concurrent.futures
 import contextlib
 import itertools
 import json
+import threading
 import types
 
 import change_requests
@@ -30,6 +32,11 @@ STEPS = {"instances": 1, "percents": [50, 100], "every": "5s"}
 SMALL_LOAD = {"writers": 2, "readers": 1, "watchers": 2, "streamers": 1, "pause": 0.1}
 
 
+def publish_with_new_feature(client):
+    """The feature is one that the previous release does not have."""
+    return client.put(config("dev/shop/default/variables"), "POOL=8\n", query={"format": "env"})
+
+
 class Entry:
     """A load balancer, as a Workload needs it: a cluster of one node, whose starts are unknown."""
 
@@ -47,6 +54,7 @@ class Shop:
         self.clients, self._numbers = [], itertools.count(1)
         self.value = "first"  # of the config that the clients follow
         self._stages = []  # those that were checked, and not undone by a restore
+        self._rollouts = []  # (path, value) of those of the latest stage
         folder.mkdir()
 
     def start(self):
@@ -89,11 +97,12 @@ class Shop:
         try:
             secret = f"prod/billing/default/{stage}.properties"
             request = self._open(secret, f"password={stage}\n", secret=True)
-            rollout = self._start_rollout(stage)
+            self._rollouts = []
+            self._start_rollout(stage)
             yield
             wait_for_changes(workload)
             self._publish(request)
-            self._wait_published(rollout, stage)
+            self._wait_published()
         finally:
             workload.stopping.set()
         workload.stop()
@@ -102,14 +111,42 @@ class Shop:
         statuses = self.balancer.responses()[responses:]
         assert len(statuses) > len(workload.operations) / 2, "the load balancer logs the requests"
         assert [line for status, line in statuses if status not in (200, 201, 202, 204, 304, 404, 412)] == []
+        published = [value for _, value in self._rollouts]
         for client, before in values.items():
-            assert [value for value, _ in client.values[before:]] == [stage], client.kind.__name__
+            assert [value for value, _ in client.values[before:]] == published, client.kind.__name__
 
-        print(f"{stage}: {len(statuses)} requests over HTTP; ", end="")
+        print(f"{stage}: {len(statuses)} requests over HTTP, {len(published)} rollouts; ", end="")
         workload.group = self.group  # from here on, it asks each node directly
-        judge(self.group, workload)
-        self._stages.append(types.SimpleNamespace(name=stage, secret=secret, load=workload, history=workload.final()))
+        new = self.admin.put(config(f"dev/{stage}/other/new"), "new", expect=201).json()
+        judge(self.group, workload, skipped_versions=new["version"] - 1)
+        self._stages.append(
+            types.SimpleNamespace(
+                name=stage, secret=secret, load=workload, history=workload.final(), rollouts=self._rollouts
+            )
+        )
         self.check_data()
+
+    @contextlib.contextmanager
+    def more_rollouts(self):
+        """Within in_use(), for a body that takes longer than a rollout: one follows the other."""
+        done, (_, stage) = threading.Event(), self._rollouts[0]
+
+        def roll_out():
+            self._wait_published()
+            while not done.is_set():
+                self._start_rollout(f"{stage}-{len(self._rollouts)}")
+                self._wait_published()
+
+        with concurrent.futures.ThreadPoolExecutor() as threads:
+            rolling = threads.submit(roll_out)
+            try:
+                yield
+            finally:
+                done.set()
+            rolling.result()
+
+    def use_new_feature(self):
+        wait_until(lambda: publish_with_new_feature(self.admin).status == 201, "the new feature can be used")
 
     def check_data(self):
         """Each node has the recorded configs with their secrets and gray release, and what each stage has added."""
@@ -139,6 +176,19 @@ class Shop:
         self.check_data()
         return lost
 
+    def expect_restore_into(self, name):
+        """Like expect_restore(), for a backup that was made during this stage, which is the first one."""
+        self.log_in()
+        stage = self._stages.pop(0)
+        assert stage.name == name
+        self.admin.get(config(stage.secret), expect=404)  # it was published at the end
+        for path, _ in stage.rollouts:
+            shown = self.admin.get(path, expect=(200, 404)).json()
+            if shown.get("status") == "paused":  # by the restore
+                self.admin.delete(f"/v1/gray/{KEY}", query={"gray": shown["name"]}, expect=200)
+        values = {content(value): value for value in ("first", *(value for _, value in stage.rollouts))}
+        return self.expect_restore(values[self.admin.read(KEY, consistency="strong").text])
+
     def _open(self, key, text, **more):
         return change_requests.open_request(self._author, key, text, **more)
 
@@ -147,13 +197,15 @@ class Shop:
         return change_requests.publish(self._author, request, expect).json()
 
     def _start_rollout(self, value):
-        """Returns its path when the first instance has the value."""
+        """Returns when the first instance has the value."""
         path = "/v1/rollouts/" + self._publish(self._open(KEY, content(value)), expect=202)["rollout"]["name"]
         wait_until(lambda: any(client.value == value for client in self.clients), f"an instance gets {value}")
         assert self.admin.get(path, expect=200).json()["status"] == "rolling out"
-        return path
+        self._rollouts.append((path, value))
 
-    def _wait_published(self, rollout, value):
+    def _wait_published(self):
+        rollout, value = self._rollouts[-1]
+
         def ended():
             shown = self.admin.get(rollout, expect=200).json()
             return shown["status"] != "rolling out" and shown

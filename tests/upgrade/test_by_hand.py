@@ -6,15 +6,21 @@ import contextlib
 
 import pytest
 
-import previous_release
 import real_clients
 from accounts import make_key
 from client import Client, config
-from node import wait_until
-from processes import OBSERVER, VOTERS
+from installed import compare_checksums, versions
+from previous_release import NEXT_VERSION as NEW
+from previous_release import VERSION as OLD
+from processes import OBSERVER, VOTERS, Processes
 from real_clients import KEY
+from shop import publish_with_new_feature
 
-OLD, NEW = previous_release.VERSION, (previous_release.ROOT / "VERSION").read_text().strip()
+
+@pytest.fixture
+def cluster(tmp_path):
+    with contextlib.closing(Processes(tmp_path)) as cluster:
+        yield cluster.start()
 
 
 @pytest.fixture
@@ -25,17 +31,12 @@ def stage(cluster, shop):
     def run(name, upgraded):
         with shop.in_use(name):
             yield
-        assert cluster.versions() == {number: NEW if number in upgraded else OLD for number in (*VOTERS, OBSERVER)}
-        cluster.compare_checksums()
+        assert versions(cluster.group) == {number: NEW if number in upgraded else OLD for number in (*VOTERS, OBSERVER)}
+        compare_checksums(cluster.group)
         for node in cluster.group:  # one that differs fetches the state again, and then has the right checksum
             assert not (node.data / "damaged-state").exists(), f"node {node.number} has repaired itself"
 
     return run
-
-
-def publish_with_new_feature(client):
-    """The feature is one that the previous release does not have."""
-    return client.put(config("dev/shop/default/variables"), "POOL=8\n", query={"format": "env"})
 
 
 def test_one_upgraded_node_goes_back_by_fetching_the_state_again(cluster, stage):
@@ -69,7 +70,7 @@ def test_all_nodes_are_upgraded_one_by_one_and_go_back_by_the_backup(cluster, sh
     assert refused.status == 503 and "older version" in refused.text
     with stage("all-nodes", upgraded={*VOTERS, OBSERVER}):
         cluster.upgrade(OBSERVER)
-    wait_until(lambda: publish_with_new_feature(shop.admin).status == 201, "the new feature can be used")
+    shop.use_new_feature()
 
     # Our libraries need nodes of 1.1.0. And a rollout of 1.0.0 can take its content back from the client of an event
     # stream, when the node at which that has read restarts.
@@ -82,10 +83,10 @@ def test_all_nodes_are_upgraded_one_by_one_and_go_back_by_the_backup(cluster, sh
     revision = cluster.group.newest()
     listed = cluster.roll_back_cluster(backup)
     assert shop.expect_restore(value_in_backup) <= listed
-    assert set(cluster.versions().values()) == {OLD}
+    assert set(versions(cluster.group).values()) == {OLD}
     assert shop.admin.read(KEY).revision > revision
     Client(cluster.balancer, key["key"], checked=False).get(config(KEY), expect=401)
-    cluster.compare_checksums()
+    compare_checksums(cluster.group)
 
     # The folder still has files that only the newer version knows.
     with stage("second-attempt", upgraded={1}):
