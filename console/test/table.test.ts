@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { valueInLine } from "../src/editor/valueInLine.ts";
-import { withValue } from "../src/pages/app/values/document.ts";
+import { valuesOf, withValue } from "../src/pages/app/values/document.ts";
 import { rowsOf } from "../src/pages/config/table/rows.ts";
 import { addYamlKey, readYaml } from "../src/pages/config/table/yaml.ts";
 
@@ -102,4 +102,26 @@ test("an edit in place finds the document of its profile, and refuses what it ca
     ["list[0]", ""],
   ] as const)
     assert.equal(await withValue(text(2), "yaml", { key, section }, "3"), undefined);
+});
+
+test("values are shown as a program gets them, through aliases and merge keys and with empty lists", async () => {
+  for (const [format, text, shown] of [
+    ["yaml", "a: &x 1\nb: *x\nc: &x [2]\nd: *x\n", "a=1 b=1 c[0]=2 d[0]=2"],
+    ["yaml", "a: &x\n  p: 1\n  q: {r: 2}\nb:\n  q: 3\n  <<: *x\n", "a.p=1 a.q.r=2 b.q=3 b.p=1"],
+    ["yaml", "a: &x {p: 1}\nb: &y {p: 2, q: 2}\nc:\n  <<: [*x, *y]\n", "a.p=1 b.p=2 b.q=2 c.p=1 c.q=2"],
+    ["yaml", "a: &x [*x]\nb: []\n", "a[0]=*x b=[]"],
+    ["json", '{"a": [ ]}', "a=[]"],
+  ] as const) {
+    const values = [...(await valuesOf(text, format)).values()];
+    assert.equal(values.map(({ key, value }) => `${key}=${value}`).join(" "), shown);
+  }
+  const levels = Array.from({ length: 40 }, (_, at) => `a${at + 1}: &a${at + 1} [*a${at}, *a${at}]\n`);
+  assert.ok((await valuesOf(`a0: &a0 x\n${levels.join("")}`, "yaml")).size < 50_000);
+});
+
+test("an edit in place neither writes through an alias nor drops merged keys", async () => {
+  const text = "a: &x\n  pool:\n    min: 1\nb:\n  <<: *x\n";
+  for (const key of ["b.pool.min", "b.pool.max"])
+    assert.equal(await withValue(text, "yaml", { key, section: "" }, "2"), undefined);
+  assert.equal(await withValue(text, "yaml", { key: "b.wait", section: "" }, "2"), `${text}  wait: 2\n`);
 });

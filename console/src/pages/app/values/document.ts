@@ -25,7 +25,7 @@ async function documentsOf(text: string, format: Format) {
   const lines = text.split("\n");
   const documents: Omit<Value, "section">[][] = [[]];
   let [line, end] = [0, 0];
-  for (const entry of await entriesOf(text, format)) {
+  for (const entry of await entriesOf(text, format, { resolved: true })) {
     while (end <= entry.from) {
       const passed = lines[line++] ?? "";
       end += passed.length + 1;
@@ -52,8 +52,15 @@ export const canAdd = ({ key, section }: KeyName, format: Format) =>
 
 // Leaves all other bytes unchanged. undefined: the change has to be made in the editor.
 export async function withValue(text: string, format: Format, name: KeyName, value: string) {
-  const found = (await valuesOf(text, format)).get(idOf(name));
+  const before = await valuesOf(text, format);
+  const found = before.get(idOf(name));
   if (!found && !canAdd(name, format)) return undefined;
   const next = found ? replaceValue(text, found, value) : await addKey(text, format, name.key, value);
-  return next !== undefined && (await valuesOf(next, format)).get(idOf(name))?.value === value ? next : undefined;
+  if (next === undefined) return undefined;
+  const after = await valuesOf(next, format);
+  const written = after.get(idOf(name));
+  // A new map replaces a merged one of the same name, with all of its keys.
+  const losesKeys = !found && [...before.keys()].some((id) => !after.has(id));
+  if (written?.value !== value || losesKeys) return undefined;
+  return next;
 }

@@ -1,6 +1,6 @@
 // The single values of a text, and how one of them is replaced: every other byte stays as it was.
 import type { Format } from "../../../editor/types";
-import type { Entry } from "./entry";
+import type { Entry, ReadOptions } from "./entry";
 
 export const isTable = (format: Format) => format === "properties" || format === "yaml" || format === "json";
 
@@ -19,14 +19,14 @@ export function idsOf(entries: readonly Entry[]): Map<Entry, string> {
   );
 }
 
-export async function entriesOf(text: string, format: Format): Promise<Entry[]> {
+export async function entriesOf(text: string, format: Format, options?: ReadOptions): Promise<Entry[]> {
   switch (format) {
     case "properties":
       return (await import("./properties")).readProperties(text);
     case "yaml":
-      return (await import("./yaml")).readYaml(text);
+      return (await import("./yaml")).readYaml(text, options);
     case "json":
-      return (await import("./json")).readJson(text);
+      return (await import("./json")).readJson(text, options);
     case "toml":
       return (await import("./toml")).readToml(text);
     case "env":

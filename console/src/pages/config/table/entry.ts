@@ -1,3 +1,8 @@
+export interface ReadOptions {
+  // As a program sees it: aliases and merge keys are expanded, and empty lists are values. These entries are read-only.
+  resolved?: boolean;
+}
+
 export interface Entry {
   key: string;
   value: string;

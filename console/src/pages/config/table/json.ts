@@ -1,7 +1,7 @@
 import { jsonLanguage } from "@codemirror/lang-json";
 import type { SyntaxNode } from "@lezer/common";
 
-import type { Entry } from "./entry";
+import type { Entry, ReadOptions } from "./entry";
 
 const isLiteral = (value: string) => /^(-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?|true|false|null)$/.test(value);
 
@@ -13,7 +13,7 @@ const read = (raw: string): string => {
   }
 };
 
-export function readJson(text: string): Entry[] {
+export function readJson(text: string, { resolved }: ReadOptions = {}): Entry[] {
   const entries: Entry[] = [];
   const visit = (node: SyntaxNode, path: string) => {
     const raw = text.slice(node.from, node.to);
@@ -29,6 +29,7 @@ export function readJson(text: string): Entry[] {
       let index = 0;
       for (let item = node.firstChild; item; item = item.nextSibling)
         if (![",", "[", "]", "⚠"].includes(item.name)) visit(item, `${path}[${index++}]`);
+      if (resolved && index === 0) entries.push({ key: path, value: "[]", from: node.from, to: node.to, write: null });
     } else if (["String", "Number", "True", "False", "Null"].includes(node.name)) {
       const write =
         node.name === "String" ? JSON.stringify : (value: string) => (isLiteral(value) ? value : JSON.stringify(value));

@@ -1,7 +1,7 @@
 import { yamlLanguage } from "@codemirror/lang-yaml";
 import type { SyntaxNode } from "@lezer/common";
 
-import type { Entry } from "./entry";
+import type { Entry, ReadOptions } from "./entry";
 
 const quoteDouble = (value: string) => JSON.stringify(value);
 const quoteSingle = (value: string) => (/[\r\n]/.test(value) ? quoteDouble(value) : `'${value.replace(/'/g, "''")}'`);
@@ -59,55 +59,100 @@ function removalOf(text: string, value: SyntaxNode): Entry["remove"] {
   return next ? { from: member.from, to: next.from } : undefined;
 }
 
-export function readYaml(text: string): Entry[] {
+interface Member {
+  key: string;
+  pair: SyntaxNode;
+  via?: SyntaxNode; // the merge key that brings it in
+}
+
+// In characters. Nested aliases grow exponentially, so those beyond this limit are shown as written.
+const maxExpansion = 200_000;
+
+export function readYaml(text: string, { resolved }: ReadOptions = {}): Entry[] {
   const entries: Entry[] = [];
-  const add = (key: string, node: SyntaxNode, write: Entry["write"]) => {
-    const { from, to } = node.name === "Pair" ? { from: node.to, to: node.to } : node;
-    const remove = removalOf(text, node);
-    entries.push({ key, value: readScalar(text.slice(from, to)), from, to, write, ...(remove && { remove }) });
+  const tree = yamlLanguage.parser.parse(text);
+  const raw = ({ from, to }: SyntaxNode) => text.slice(from, to);
+
+  const anchors: { name: string; node: SyntaxNode }[] = [];
+  if (resolved && text.includes("&"))
+    tree.iterate({
+      enter({ name, node }) {
+        if (name === "Anchor" && node.parent) anchors.push({ name: raw(node).slice(1), node: node.parent });
+      },
+    });
+  let expansion = 0;
+  const targetOf = (alias: SyntaxNode) => {
+    const wanted = raw(alias).slice(1);
+    const target = anchors.findLast(({ name, node }) => name === wanted && node.to <= alias.from)?.node;
+    return target && (expansion += target.to - target.from) <= maxExpansion ? target : undefined;
   };
 
-  const visit = (node: SyntaxNode, path: string) => {
+  // A map's own keys override merged keys, and earlier merged keys override later ones.
+  const membersOf = (node: SyntaxNode | undefined): Member[] => {
+    if (!node) return [];
+    if (node.name === "Alias") return membersOf(targetOf(node));
+    if (!node.name.endsWith("Mapping")) return children(node).flatMap(membersOf);
+    const own = node.getChildren("Pair").flatMap((pair) => {
+      const name = pair.getChild("Key");
+      const written = name && raw(name).trim();
+      return written === null ? [] : { key: readScalar(written), pair, merges: /^(!!merge +)?<<$/.test(written) };
+    });
+    const taken = new Set(own.map(({ key }) => key));
+    return own.flatMap(({ key, pair, merges }): Member[] => {
+      const merged = resolved && merges ? membersOf(pair) : [];
+      if (merged.length === 0) return [{ key, pair }];
+      return merged.filter((one) => !taken.has(one.key) && taken.add(one.key)).map((one) => ({ ...one, via: pair }));
+    });
+  };
+
+  const visit = (node: SyntaxNode, key: string, via?: SyntaxNode) => {
+    const add = (write: Entry["write"], value = readScalar(raw(node))) => {
+      if (via) return entries.push({ key, value, from: via.from, to: via.to, write: null });
+      const from = node.name === "Pair" ? node.to : node.from;
+      const remove = removalOf(text, node);
+      return entries.push({ key, value, from, to: node.to, write, ...(remove && { remove }) });
+    };
     switch (node.name) {
       case "BlockMapping":
       case "FlowMapping":
-        for (const pair of node.getChildren("Pair")) {
-          const name = pair.getChild("Key");
-          if (!name) continue;
-          const key = readScalar(text.slice(name.from, name.to).trim());
-          const full = path ? `${path}.${key}` : key;
-          const [value] = children(pair);
-          if (value) visit(value, full);
-          else if (text[pair.to - 1] === ":") add(full, pair, (next) => ` ${writePlain(next)}`);
-        }
+        for (const one of membersOf(node)) visit(one.pair, key ? `${key}.${one.key}` : one.key, via ?? one.via);
         break;
-      case "BlockSequence":
-      case "FlowSequence":
-        node
-          .getChildren("Item")
-          .forEach((item, index) => children(item).forEach((value) => visit(value, `${path}[${index}]`)));
-        break;
-      case "Tagged":
-      case "Anchored":
-        children(node).forEach((value) => visit(value, path));
-        break;
-      case "Literal": {
-        const isOneLine = !/[\r\n]/.test(text.slice(node.from, node.to));
-        add(path, node, isOneLine ? writePlain : null);
+      case "Pair": {
+        const [value] = children(node);
+        if (value) visit(value, key, via);
+        else if (text[node.to - 1] === ":") add((next) => ` ${writePlain(next)}`, "");
         break;
       }
+      case "BlockSequence":
+      case "FlowSequence": {
+        const items = node.getChildren("Item");
+        items.forEach((item, index) => children(item).forEach((value) => visit(value, `${key}[${index}]`, via)));
+        if (resolved && items.length === 0) add(null, "[]");
+        break;
+      }
+      case "Tagged":
+      case "Anchored":
+        children(node).forEach((value) => visit(value, key, via));
+        break;
+      case "Literal":
+        add(/[\r\n]/.test(raw(node)) ? null : writePlain);
+        break;
       case "QuotedLiteral":
-        add(path, node, text[node.from] === "'" ? quoteSingle : quoteDouble);
+        add(text[node.from] === "'" ? quoteSingle : quoteDouble);
         break;
       case "BlockLiteral":
-      case "Alias":
-        add(path, node, null);
+        add(null);
         break;
+      case "Alias": {
+        const target = targetOf(node);
+        if (target) visit(target, key, via ?? node);
+        else add(null);
+        break;
+      }
     }
   };
 
-  for (const document of yamlLanguage.parser.parse(text).topNode.getChildren("Document"))
-    children(document).forEach((node) => visit(node, ""));
+  for (const document of tree.topNode.getChildren("Document")) children(document).forEach((node) => visit(node, ""));
   return entries;
 }
 
