@@ -86,6 +86,7 @@ test("an edit in place changes only its value, in each format", async () => {
     ["env", 'export A=@ # c\r\nB="x\nA=0"\n', "A", "x #y", "'x #y'"],
     ["env", 'E= # c\nA="@"', "A", '$x"', '\\$x\\"'],
     ["toml", '[db]\r\n"a b".c = @ # c\r\ns = """\n[x]\n"""', "db.a b.c", "text", '"text"'],
+    ["toml", "at = @", "at", "2027-01-01 08:00:00Z", "2027-01-01 08:00:00Z"],
     ["toml", "l = [\n [1], # ]\n]\n[[s]]\n[s.t]\np = 1\n[[s]]\n[s.t]\np = @", "s[1].t.p", "-2.5", "-2.5"],
   ] as const) {
     const changed = await withValue(text.replace("@", "1"), format, { key, section: "" }, value);
@@ -124,4 +125,12 @@ test("an edit in place neither writes through an alias nor drops merged keys", a
   for (const key of ["b.pool.min", "b.pool.max"])
     assert.equal(await withValue(text, "yaml", { key, section: "" }, "2"), undefined);
   assert.equal(await withValue(text, "yaml", { key: "b.wait", section: "" }, "2"), `${text}  wait: 2\n`);
+});
+
+test("a key that is quoted elsewhere is added as a string", async () => {
+  const [quoted, plain] = (await valuesOf("api: '1.9'\nratio: 1.9\n", "yaml")).values();
+  assert.ok(quoted && plain);
+  assert.equal(await withValue("", "yaml", quoted, "1.10", quoted.isQuoted), 'api: "1.10"\n');
+  assert.equal(await withValue("", "yaml", plain, "1.10", plain.isQuoted), "ratio: 1.10\n");
+  assert.equal(await withValue("", "properties", quoted, "1.10", quoted.isQuoted), "api=1.10\n");
 });

@@ -92,7 +92,8 @@ export function ValueCell(props: Props) {
           className={classes.edit}
           onSubmit={(event) => {
             event.preventDefault();
-            review({ ...target, value: typed });
+            const isQuoted = value?.isQuoted ?? row.cells.some((one) => one.value?.isQuoted);
+            review({ ...target, value: typed, isQuoted });
           }}
           onKeyDown={(event) => event.key === "Escape" && !event.nativeEvent.isComposing && cancel()}
           onBlur={({ currentTarget, relatedTarget }) => {

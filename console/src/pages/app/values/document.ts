@@ -10,6 +10,7 @@ export interface KeyName {
 
 export interface Value extends Entry, KeyName {
   line: number;
+  isQuoted: boolean;
 }
 
 export type Values = ReadonlyMap<string, Value>;
@@ -31,7 +32,8 @@ async function documentsOf(text: string, format: Format) {
       end += passed.length + 1;
       if (separators[format]?.test(passed)) documents.push([]);
     }
-    documents.at(-1)?.push({ ...entry, line });
+    const isQuoted = format !== "properties" && /["']/.test(text.charAt(entry.from));
+    documents.at(-1)?.push({ ...entry, line, isQuoted });
   }
   return documents.filter((entries) => entries.length > 0);
 }
@@ -51,7 +53,8 @@ export const canAdd = ({ key, section }: KeyName, format: Format) =>
   canAddKeys(format) && section === "" && !key.includes("[");
 
 // Leaves all other bytes unchanged. undefined: the change has to be made in the editor.
-export async function withValue(text: string, format: Format, name: KeyName, value: string) {
+// `isQuoted`: a new key is a string, even if its value looks like a number or a boolean.
+export async function withValue(text: string, format: Format, name: KeyName, value: string, isQuoted = false) {
   const before = await valuesOf(text, format);
   const found = before.get(idOf(name));
   if (!found && !canAdd(name, format)) return undefined;
@@ -62,5 +65,6 @@ export async function withValue(text: string, format: Format, name: KeyName, val
   // A new map replaces a merged one of the same name, with all of its keys.
   const losesKeys = !found && [...before.keys()].some((id) => !after.has(id));
   if (written?.value !== value || losesKeys) return undefined;
-  return next;
+  const needsQuotes = !found && isQuoted && format === "yaml";
+  return needsQuotes ? replaceValue(next, { ...written, write: JSON.stringify }, value) : next;
 }

@@ -15,6 +15,7 @@ export interface Target extends KeyName {
 
 export interface Edit extends Target {
   value: string;
+  isQuoted: boolean; // in the config that it is inherited from, or else in another environment
 }
 
 const edits = createKeptList("typed-values");

@@ -29,7 +29,8 @@ function unquote(raw: string): string {
   }
 }
 
-const isLiteral = (value: string) => /^([+-]?(\d[\w.:+-]*|inf|nan)|true|false|\[.*\]|\{.*\})$/.test(value);
+const isLiteral = (value: string) =>
+  /^([+-]?(\d[\w.:+-]*|inf|nan)|\d{4}-\d\d-\d\d \d[\w.:+-]*|true|false|\[.*\]|\{.*\})$/.test(value);
 
 function writerFor(raw: string): Entry["write"] {
   if (/^("""|''')|\n/.test(raw)) return null;
