@@ -163,6 +163,19 @@ test("edits add up in the user's own draft, and can be continued in the editor",
   for (const hasText of ["pool = 6", "wait = 2"]) await page.locator(".cm-line", { hasText }).waitFor();
 });
 
+test("a config that became secret while a value was being typed is not copied into a cluster", async () => {
+  for (const env of ["dev", "staging"]) await node.publish(`${env}/late/default/a.yaml`, "pool: 5\n");
+  await node.publish("dev/late/eu/b.yaml", "zone: eu\n");
+  const page = await console.open("/apps/late?cluster=eu");
+  await button(page, "Override pool in dev").click();
+  await page.keyboard.type("6");
+  await node.publish("dev/late/default/a.yaml", "pool: 5\ntoken: hunter1\n", "secret=true");
+  await page.getByRole("img", { name: "secret" }).waitFor();
+  await button(page, "Preview change").click();
+  await page.getByText("cannot be changed in place").waitFor();
+  assert.doesNotMatch(await page.content(), /hunter/);
+});
+
 test("with approvals, an edit becomes a change request, which the table and the list link to", async () => {
   const key = "prod/bank/default/a.yaml";
   await node.publish(key, "pool: 5\n");

@@ -35,7 +35,7 @@ interface Props {
 async function prepare(client: QueryClient, edit: Edit, user: string) {
   const { configKey, fallback } = edit;
   const newest = await client.fetchQuery({ ...newestQuery(configKey), staleTime: 0 });
-  if (newest?.secret) return null;
+  if (newest?.secret || fallback?.secret) return null;
   const opened = await open(client, configKey, user, true, { restoresTyped: false });
   const format = opened.draft?.format ?? (newest && !newest.deleted ? newest.format : edit.format);
   // A cluster's config replaces the default one as a whole, so it needs all of its keys.
