@@ -208,3 +208,11 @@ test("older closed requests are loaded with Show more", async () => {
   await oldest.waitFor();
   assert.equal(await page.getByRole("button", { name: "Show more" }).count(), 0);
 });
+
+test("a request that needs no approval and has none is not shown as approved", async () => {
+  await node.ask("PUT", "environments/dev", { approvals: 0 });
+  const configs = [{ key: "dev/shop/default/optional.yaml", content: "a: 1\n" }];
+  await node.ask("POST", "change-requests", { title: "Unreviewed", configs });
+  const page = await console.open("/changes");
+  await page.getByRole("row", { name: "Unreviewed" }).getByText("Review optional").waitFor();
+});

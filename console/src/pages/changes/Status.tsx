@@ -16,6 +16,7 @@ export function Approvals({ request }: { request: ChangeRequest }) {
   const t = useTexts(texts);
   const { approvals, approvals_needed: needed } = request;
   const given = approvalsGiven(request);
+  if (needed === 0 && approvals.length === 0) return <Badge color="gray">{t("optional_review")}</Badge>;
   return (
     <Badge
       color={given >= needed ? "teal" : "caution"}

@@ -26,6 +26,7 @@ export const texts = defineTexts("change-requests", {
     withdrawn: "Withdrawn",
     opened_by: "Opened by {{name}}",
     approved: "{{given}} of {{needed}} approved",
+    optional_review: "Review optional",
     ignored: "Approvals that no longer count: {{names}}",
     too_few_approvers: "Not enough users can approve {{key}}. Ask an administrator to grant the Publisher role.",
     unreadable_configs_one:
@@ -176,6 +177,7 @@ export const texts = defineTexts("change-requests", {
     withdrawn: "已撤回",
     opened_by: "由 {{name}} 提交",
     approved: "已批准 {{given}}/{{needed}}",
+    optional_review: "无需审批",
     ignored: "不再有效的批准：{{names}}",
     too_few_approvers: "能批准 {{key}} 的用户不足，请联系管理员授予发布角色。",
     unreadable_configs_other: "此申请还包含 {{count}} 个您无权查看的配置，您只需评审自己负责的部分。",

@@ -146,7 +146,7 @@ export default function Notifications() {
             {t("failing")}
           </Badge>
         ) : (
-          <Badge color="teal">{t("works")}</Badge>
+          <Badge color="gray">{t("active")}</Badge>
         ),
     },
     {

@@ -18,7 +18,7 @@ export const texts = defineTexts("notifications", {
     form: "Receiver",
     events: "Events",
     state: "State",
-    works: "working",
+    active: "active",
     paused: "paused",
     paused_why:
       "The user who set the address can no longer manage this subscription. To resume, check the address and save it.",
@@ -111,7 +111,7 @@ export const texts = defineTexts("notifications", {
     form: "接收方",
     events: "事件",
     state: "状态",
-    works: "正常",
+    active: "已启用",
     paused: "已暂停",
     paused_why: "设置地址的用户已无权管理此订阅。请检查地址并重新保存，即可恢复。",
     failing: "发送失败",
