@@ -218,9 +218,9 @@ export default function Environments() {
       wide: true,
       cell: (one) => <Move environments={environments} at={environments.indexOf(one)} />,
     },
-    { id: "name", title: t("name"), width: "max(110px, 14vw)", cell: (one) => <EnvironmentBadge name={one.name} /> },
+    { id: "name", title: t("name"), width: "max(110px, 10vw)", cell: (one) => <EnvironmentBadge name={one.name} /> },
     { id: "description", title: t("description"), wide: true, cell: (one) => <Description {...one} /> },
-    { id: "color", title: t("color"), width: 70, wide: true, cell: (one) => <Color {...one} /> },
+    { id: "color", title: t("color"), width: 60, wide: true, cell: (one) => <Color {...one} /> },
     {
       id: "production",
       title: t("production"),
@@ -236,7 +236,7 @@ export default function Environments() {
     },
     { id: "strict", title: t("strict"), width: 130, wide: true, cell: (one) => <RefusedWarnings {...one} /> },
     { id: "approvals", title: t("approvals"), width: 112, cell: (one) => <Approvals {...one} /> },
-    { id: "steps", title: t("steps"), width: 104, stacked: true, cell: (one) => <RequiredSteps {...one} /> },
+    { id: "steps", title: t("steps"), width: 112, stacked: true, cell: (one) => <RequiredSteps {...one} /> },
     { id: "freezes", title: t("freezes"), width: 112, cell: (one) => <Freezes {...one} /> },
     { id: "actions", title: t("actions"), width: 76, wide: true, align: "right", cell: (one) => <Delete {...one} /> },
   ];
