@@ -11,6 +11,7 @@
 #include "base/text/table.h"
 #include "cli/completion.h"
 #include "cli/help_format.h"
+#include "cli/option_advice.h"
 #include "cli/option_checks.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
@@ -83,7 +84,8 @@ int run_chosen(const CLI::App& command, Session& session, const Program& program
   if (status) return *status;
   const bool is_usage = is_wrong_usage(status.error());
   if (!is_output_closed(status.error()))
-    fmt::print(stderr, "{}: {}{}\n", full_name(command), escape_lines_for_terminal(translated_error(status.error())),
+    fmt::print(stderr, "{}: {}{}\n", full_name(command),
+               escape_lines_for_terminal(translated_error(with_option_advice(status.error()))),
                with_noun_first(command));
   if (is_stopped_rollout(status.error())) return 3;
   return is_usage ? 2 : 1;

@@ -59,7 +59,8 @@ Error with_option_advice(Error error) {
     return error.reason == reason || find_advice(error, reason) != nullptr;
   };
   for (const OptionAdvice& each : all_option_advice()) {
-    if (std::ranges::any_of(each.reasons, applies)) error = std::move(error).with_advice(each.advice);
+    if (std::ranges::any_of(each.reasons, applies) && !applies(each.advice.reason))
+      error = std::move(error).with_advice(each.advice);
   }
   return error;
 }

@@ -20,6 +20,11 @@ TEST(WithOptionAdvice, FollowsTheAdviceOfTheServer) {
   EXPECT_THAT(with_option_advice(sent).message, testing::EndsWith("--change-request TITLE"));
 }
 
+TEST(WithOptionAdvice, IsAddedOnlyOnce) {
+  const Error sent = Error(Code::permission_denied, "no").with_advice(make_phrase("propose_instead_advice", {}));
+  EXPECT_EQ(with_option_advice(with_option_advice(sent)).message, with_option_advice(sent).message);
+}
+
 TEST(WithOptionAdvice, LeavesOtherErrorsAlone) {
   EXPECT_EQ(with_option_advice({Code::permission_denied, "no"}).message, "no");
 }
