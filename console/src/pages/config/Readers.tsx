@@ -64,7 +64,11 @@ export function Readers({ configKey, version }: { configKey: ConfigKey; version:
   return (
     <>
       <ConfigLink to={configKey} tab="instances">
-        <Text span size="sm" c={needsAttention ? "caution" : grays.length > 0 ? "violet" : "teal"}>
+        <Text
+          span
+          size="sm"
+          c={needsAttention ? "caution" : grays.length > 0 ? "violet" : states.unknown > 0 ? "dimmed" : "teal"}
+        >
           {[...(all > 0 ? parts : []), incomplete].filter(Boolean).join(" · ")}
         </Text>
       </ConfigLink>

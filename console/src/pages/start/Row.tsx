@@ -187,7 +187,13 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
         <div className={classes.instances}>
           <Text
             inherit
-            c={instances.incomplete ? "caution" : !failure && instances.have === instances.total ? "teal" : "dimmed"}
+            c={
+              instances.incomplete
+                ? "caution"
+                : !failure && instances.have === instances.total && instances.states.unknown === 0
+                  ? "teal"
+                  : "dimmed"
+            }
           >
             {t("instances", { have: instances.have, count: instances.total })} {instances.incomplete && t("incomplete")}
           </Text>
