@@ -183,8 +183,7 @@ TEST_F(GrayStepperTest, WaitsDuringAFreezeWithoutFillingTheLog) {
   freeze();
   run();
   EXPECT_THAT(canary()->problem, HasSubstr("is frozen until"));
-  EXPECT_THAT(queries_.audit({.action = "gray.wait"}, {}).value().items.at(0).after,
-              HasSubstr("is frozen until"));
+  EXPECT_THAT(queries_.audit({.action = "gray.wait"}, {}).value().items.at(0).after, HasSubstr("is frozen until"));
   const std::uint64_t before = log_entries();
   for (int round = 0; round < 10; ++round)
     run(seconds(10));
