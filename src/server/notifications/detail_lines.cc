@@ -139,7 +139,7 @@ std::string key_line(const ChangedKey& key) {
 
 std::string proposal_line(const Proposal& proposal, Language language) {
   const bool chinese = language == Language::chinese;
-  const std::string key = on_one_line(proposal.key);
+  std::string key = on_one_line(proposal.key);
   if (proposal.remove) return key + (chinese ? "（删除）" : " (delete)");
   if (proposal.is_new) return key + (chinese ? "（新建）" : " (new)");
   if (proposal.secret) return key + (chinese ? "（机密）" : " (secret)");
