@@ -156,8 +156,10 @@ test("the diff comes first, and the only main button is the next step", async (t
   const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "Steps", configs });
   const page = await console.open(`/changes/${number}`, as("ben"));
   const main = page.locator("main .mantine-Button-root:is([data-variant=filled], :not([data-variant]))");
-  const mainIs = (label: string) =>
-    eventually(`the main button is ${label}`, async () => (await main.allInnerTexts()).join() === label);
+  const mainIs = async (label: string) => {
+    await main.getByText(label, { exact: true }).waitFor();
+    assert.deepEqual(await main.allInnerTexts(), [label]);
+  };
 
   await page.getByText("Needs 1 approval").waitFor();
   await mainIs("Approve");
@@ -174,7 +176,7 @@ test("the diff comes first, and the only main button is the next step", async (t
   await node.ask("POST", `change-requests/${number}/publish`, { gray: { name: "canary", percent: 100 } });
   await mainIs("Publish to all");
   assert.equal(await page.getByRole("button", { name: "Promote to all" }).count(), 0);
-  await main.click();
+  await main.getByText("Publish to all").click();
   await page.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
   await page.getByText("Published", { exact: true }).waitFor();
   assert.deepEqual((await node.ask<{ items: object[] }>("GET", `gray?key=${key}`)).items, []);
