@@ -39,7 +39,7 @@ def lacks_programs(command):
 
 def test_render_writes_files_for_the_programs(command, tmp_path):
     said = command("deploy", "monitoring", "render", "-o", "rendered").stdout
-    assert "/etc/prometheus/prometheus.yml" in said and "below rendered" in said
+    assert "/etc/prometheus/prometheus.yml" in said and "under rendered" in said
     place = tmp_path / "rendered/monitor1/etc/prometheus"
     assert yaml.safe_load((place / "prometheus.yml").read_text())["global"]["external_labels"] == {
         "installation": "shop"
@@ -88,7 +88,7 @@ def test_check_finds_errors(command, tmp_path):
 
 def test_routes_shows_receivers_and_their_types(command, tmp_path):
     done = command("deploy", "monitoring", "routes", "severity=critical")
-    assert done.stdout.split() == ["RECEIVER", "TOLD", "BY", "operators", "webhook"]
+    assert done.stdout.split() == ["RECEIVER", "NOTIFIED", "VIA", "operators", "webhook"]
     (tmp_path / "own.yml").write_text("route: {receiver: me}\nreceivers: [{name: me}]\n")
     assert "me" in command("deploy", "monitoring", "routes", "--settings", "own.yml").stdout
     done = lacks_programs(command)("deploy", "monitoring", "routes", expect=1)
