@@ -18,8 +18,17 @@ std::string_view to_string(Severity severity) noexcept;
 
 struct Reading {
   std::vector<std::string> readers;  // "Spring Boot"
-  std::string reads;                 // `420`, `"0644"`, "refused"
+  std::string reads;                 // a literal, such as `420` or `"0644"`, or one of the words below
 };
+
+// The API sends these words, so they never change. Messages have a phrase for each (rule.cc).
+inline constexpr const char* kReadsRefused = "refused";
+inline constexpr const char* kReadsDate = "a date";
+inline constexpr const char* kReadsOtherDate = "another date";
+inline constexpr const char* kReadsLargeNumber = "a large number";
+inline constexpr const char* kReadsOctal = "octal";
+inline constexpr const char* kReadsEmpty = "empty";
+inline constexpr const char* kReadsSameKey = "the last one counts";
 
 struct Replacement {
   std::size_t offset = 0, size = 0;  // in bytes of the content
@@ -36,7 +45,7 @@ struct Problem {
   std::optional<Replacement> fix{};  // the same as a text change, if there is only one way
   std::size_t line = 1, column = 1;  // from 1, columns in code points
   std::string text{};                // the line; shortened to the part around the column
-  std::optional<Phrase> phrase{};    // the message in any language; findings of a Rule have none
+  std::optional<Phrase> phrase{};    // the message in any language; none if a node of 1.0.0 sent the problem
 };
 
 // Code of a syntax error.

@@ -20,16 +20,14 @@ bool is_about(const Exception& exception, const Reader& reader) {
   return exception.reader == reader.name && reader.version >= exception.since && reader.version < exception.before;
 }
 
-constexpr std::string_view kReadsRefused = "refused";
-
-// Reading::reads is a literal, or one of these words.
+// nullopt for a literal.
 std::optional<Phrase> phrase_of_word(std::string_view reads) {
-  if (reads == "a date") return errors::AsDate{};
-  if (reads == "another date") return errors::AsOtherDate{};
-  if (reads == "a large number") return errors::AsLargeNumber{};
-  if (reads == "octal") return errors::AsOctal{};
-  if (reads == "empty") return errors::AsEmpty{};
-  if (reads == "the last one counts") return errors::AsSameKey{};
+  if (reads == kReadsDate) return errors::AsDate{};
+  if (reads == kReadsOtherDate) return errors::AsOtherDate{};
+  if (reads == kReadsLargeNumber) return errors::AsLargeNumber{};
+  if (reads == kReadsOctal) return errors::AsOctal{};
+  if (reads == kReadsEmpty) return errors::AsEmpty{};
+  if (reads == kReadsSameKey) return errors::AsSameKey{};
   return std::nullopt;
 }
 
@@ -168,8 +166,7 @@ void Problems::add(const Rule& rule, std::size_t offset, std::optional<Replaceme
   for (const Reader& reader : readers_) {
     for (const Exception& exception : rule.exceptions) {
       if (!is_about(exception, reader)) continue;
-      std::string reads =
-          exception.reads ? sentence_of(*exception.reads, ErrorLanguage::english) : std::string(kReadsRefused);
+      std::string reads = exception.reads ? sentence_of(*exception.reads, ErrorLanguage::english) : kReadsRefused;
       const auto same = std::ranges::find(readings, reads, &Reading::reads);
       if (same == readings.end()) {
         readings.push_back({{std::string(reader.title)}, std::move(reads)});

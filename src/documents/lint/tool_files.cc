@@ -82,7 +82,7 @@ void KnownTool::remove_what_it_reads(std::vector<Problem>& problems, std::size_t
         if (std::ranges::find(reading.readers, kTools[i].reader) != reading.readers.end()) own = &reading;
       }
       // When the readings of all parsers are listed, the tool's own is the intended one.
-      return own == nullptr || (count == all_readers && own->reads != "refused");
+      return own == nullptr || (count == all_readers && own->reads != kReadsRefused);
     });
     return;
   }

@@ -387,7 +387,7 @@ class Linter : public YamlVisitor {
     const std::string& first = same->second;
     std::vector<Reading> read = problems_.readings([&](const Reader& reader) -> std::string {
       if (!is_one_key(reader, first, text)) return "";
-      return reader.name == "pyyaml" ? "the last one counts" : "refused";
+      return reader.name == "pyyaml" ? kReadsSameKey : kReadsRefused;
     });
     if (read.empty()) return;
     static const Reader script = *parse_reader("js-yaml");

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "documents/lint/problem.h"
 
 namespace cc::lint {
 namespace {
@@ -89,7 +90,7 @@ std::string as_integer(const Scalars& scalars, bool is_negative, std::string_vie
   const std::string_view sign = is_negative ? "-" : "";
   std::uint64_t value = 0;
   const bool fits = std::from_chars(digits.data(), digits.data() + digits.size(), value).ec == std::errc();
-  if (!fits && scalars.integers == Integers::refused_above_64) return "refused";
+  if (!fits && scalars.integers == Integers::refused_above_64) return kReadsRefused;
   if (scalars.integers == Integers::double_only || (!fits && scalars.integers == Integers::float_above_64)) {
     return fmt::format("{}{}", sign, as_double(to_double(digits)));
   }
@@ -99,7 +100,7 @@ std::string as_integer(const Scalars& scalars, bool is_negative, std::string_vie
 std::string as_base(const Scalars& scalars, bool is_negative, std::string_view digits, int base) {
   std::uint64_t value = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value, base);
-  if (error != std::errc()) return "a large number";  // very long numbers are not compared
+  if (error != std::errc()) return kReadsLargeNumber;  // very long numbers are not compared
   return as_integer(scalars, is_negative, fmt::format("{}", value));
 }
 
@@ -242,9 +243,9 @@ std::optional<std::string> date(const Scalars& scalars, std::string_view text) {
   const auto month_number = static_cast<unsigned>(to_double(month)), day_number = static_cast<unsigned>(to_double(day));
   const std::chrono::year_month_day whole{std::chrono::year(year_number), std::chrono::month(month_number),
                                           std::chrono::day(day_number)};
-  if (whole.ok()) return "a date";
-  if (scalars.reader == "pyyaml") return "refused";
-  if (scalars.reader == "js-yaml") return "another date";
+  if (whole.ok()) return kReadsDate;
+  if (scalars.reader == "pyyaml") return kReadsRefused;
+  if (scalars.reader == "js-yaml") return kReadsOtherDate;
   return std::nullopt;
 }
 
@@ -283,7 +284,7 @@ bool read_plain_alike(const Reader& one, const Reader& other) {
 std::string read_plain(const Reader& reader, std::string_view text) {
   const Scalars* const scalars = scalars_of(reader);
   if (scalars == nullptr) return as_text(text);
-  if (text == "=") return reader.name == "pyyaml" ? "refused" : as_text(text);
+  if (text == "=") return reader.name == "pyyaml" ? kReadsRefused : as_text(text);
   if (is_letter(text) && scalars->letters) return lower(text[0]) == 'y' ? "true" : "false";
   if (is_yes_or_no(text)) {
     if (!scalars->yes_no) return as_text(text);

@@ -13,7 +13,7 @@ namespace cc::lint {
 // A quick check whether parsers may differ. May return true when they agree.
 bool may_differ(std::string_view text) noexcept;
 
-// `420`, `"0644"`, `true`, "a date" or "refused". Two parsers that read the same value return the same text.
+// Returns a value of Reading::reads. Two parsers that read the same value return the same text.
 std::string read_plain(const Reader& reader, std::string_view text);
 
 // The scalar as this parser reads it, for read_tree(). Dates are texts.

@@ -6,12 +6,11 @@
 #include <initializer_list>
 
 #include "base/text/text.h"
+#include "documents/lint/problem.h"
 #include "documents/lint/yaml_plain_scalar.h"
 
 namespace cc::lint {
 namespace {
-
-constexpr std::string_view kRefused = "refused";
 
 // In lower case if the word has a valid form: "true" for true, True and TRUE, but not for tRUE.
 std::string word_of(std::string_view text) {
@@ -41,10 +40,10 @@ bool is_decimal(std::string_view text) {
 
 std::string read_integer(const Reader& reader, std::string_view text) {
   const bool is_hexadecimal = text.contains("0x");
-  if (!is_hexadecimal && text.find_first_of(".eE") != std::string_view::npos) return std::string(kRefused);
-  if (text.starts_with("0o") && reader.name == "pyyaml") return "octal";
+  if (!is_hexadecimal && text.find_first_of(".eE") != std::string_view::npos) return kReadsRefused;
+  if (text.starts_with("0o") && reader.name == "pyyaml") return kReadsOctal;
   std::string reads = read_plain(reader, text);
-  return !reads.empty() && reads.find_first_not_of("-0123456789") == std::string::npos ? reads : std::string(kRefused);
+  return !reads.empty() && reads.find_first_not_of("-0123456789") == std::string::npos ? reads : kReadsRefused;
 }
 
 }  // namespace
@@ -54,19 +53,19 @@ std::string read_tagged(const Reader& reader, std::string_view tag, std::string_
   if (tag == "str") return std::string(text);
   if (tag == "null") {
     if (text.empty() || is_any_of(word, {"~", "null"})) return "null";
-    return is_any_of(reader.name, {"spring-boot", "pyyaml"}) ? "null" : std::string(kRefused);
+    return is_any_of(reader.name, {"spring-boot", "pyyaml"}) ? "null" : kReadsRefused;
   }
   if (tag == "bool") {
     if (is_any_of(word, {"true", "false"})) return word;
     if (is_any_of(word, {"yes", "no", "on", "off"}) && is_any_of(reader.name, {"spring-boot", "pyyaml"}))
       return read_plain(reader, text);
-    return reader.name == "spring-boot" ? "empty" : std::string(kRefused);
+    return reader.name == "spring-boot" ? kReadsEmpty : kReadsRefused;
   }
-  if (text.empty()) return std::string(kRefused);
+  if (text.empty()) return kReadsRefused;
   if (tag == "int") return read_integer(reader, text);
   if (is_decimal(text) || word.ends_with(".inf") || word.ends_with(".nan")) return std::string(text);
   const std::string reads = read_plain(reader, text);
-  return reads.find_first_of("0123456789") == 0 || reads.starts_with('-') ? reads : std::string(kRefused);
+  return reads.find_first_of("0123456789") == 0 || reads.starts_with('-') ? reads : kReadsRefused;
 }
 
 bool is_true_or_false(std::string_view text) noexcept {

@@ -8,7 +8,7 @@
 
 namespace cc::lint {
 
-// Returns "refused" or the value. `tag`: "int".
+// Returns a value of Reading::reads. `tag`: "int".
 std::string read_tagged(const Reader& reader, std::string_view tag, std::string_view text);
 
 // Like read_plain(), with one spelling of `true`, `infinity` and similar values.

@@ -87,7 +87,7 @@ bool YamlTagLint::has_wrong_name(const YamlNode& node) {
 void YamlTagLint::value(const YamlNode& node, std::string_view name) {
   const auto refuse = [&](const Readers& readers) {
     return std::ranges::count_if(
-        readers, [&](const Reader& reader) { return read_tagged(reader, name, node.text) == "refused"; });
+        readers, [&](const Reader& reader) { return read_tagged(reader, name, node.text) == kReadsRefused; });
   };
   if (refuse(problems_.readers()) == 0) return;
   static const Readers usual = readers_of(Format::yaml, common_readers());

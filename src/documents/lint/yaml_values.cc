@@ -101,7 +101,7 @@ void YamlValueLint::check(const YamlNode& node, std::size_t at, std::size_t key_
 bool YamlValueLint::is_date_meant(const std::vector<Reading>& readings, std::size_t key_offset) const {
   return key_says(key_offset, {"date", "time", "created", "modified"}) &&
          std::ranges::all_of(readings, [](const Reading& reading) {
-           return reading.reads == "a date" || reading.reads.starts_with('"');
+           return reading.reads == kReadsDate || reading.reads.starts_with('"');
          });
 }
 
