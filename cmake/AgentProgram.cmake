@@ -19,7 +19,8 @@ set(names_agent action agent atomic_file config_watcher configs content content_
 set(names_http beast_impl client/client client/url message/dictionary message/request_response message/response_head
   transport/channel_binding transport/static_build)
 set(names_cli address administration/credentials cli clients/agent clients/agent_options clients/run complete completion
-  help_format option_checks session signals suggestion table_output terminal translated usage_errors verbs yaml)
+  help_format option_advice option_checks session signals suggestion table_output terminal translated usage_errors verbs
+  yaml)
 set(sources ${PROJECT_SOURCE_DIR}/src/agent_main.cc)
 foreach(folder base model documents contract client client/agent net/http cli)
   get_filename_component(name ${folder} NAME)
