@@ -89,7 +89,7 @@ def test_page_has_the_prometheus_format_and_all_documented_metrics(node, admin, 
     admin.delete(config(key), expect=200)
     page = scrape(node)
     assert page.types.items() <= TYPES.items()
-    alone = ("always", "once there was one", "once there is an environment", "on the leader")
+    alone = ("always", "after the first request", "once there is an environment", "on the leader")
     missing = {name for name, when in EXPORTED.items() if when in alone} - {
         family_of(page, name) for name, _ in page.samples
     }
