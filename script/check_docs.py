@@ -178,7 +178,8 @@ def links_that_are_broken(page):
 
 
 def half_width_punctuation(page):
-    text = re.sub(r"`[^`\n]+`|(?<=\])\([^)\s]+\)|!(?=\[)", "", without_examples(page.read_text()))
+    transcript = r"(?m:^    \$ .*\n(    .*\n)*)"  # a command and its output, as the program prints it
+    text = re.sub(transcript + r"|`[^`\n]+`|(?<=\])\([^)\s]+\)|!(?=\[)", "", without_examples(page.read_text()))
     for found in re.finditer(r"[\u3400-\u9fff][\]*]*[,;:!?()]|[,;:!?()][\[*]*[\u3400-\u9fff]", text):
         around = text[max(0, found.start() - 10) : found.end() + 10].replace("\n", " ")
         yield f"half-width punctuation in a Chinese sentence: …{around}…"
