@@ -134,3 +134,19 @@ test("a key that is quoted elsewhere is added as a string", async () => {
   assert.equal(await withValue("", "yaml", plain, "1.10", plain.isQuoted), "ratio: 1.10\n");
   assert.equal(await withValue("", "properties", quoted, "1.10", quoted.isQuoted), "api=1.10\n");
 });
+
+test("a block scalar is shown as its value, without its header and its indentation", async () => {
+  for (const [text, value] of [
+    ["a: | # 1-2\n  x\n   y\n\nb: 1\n", "x\n y\n"],
+    ["a: |-\r\n    x\r\n    y\r\n", "x\ny"],
+    ["a: |+\n  x\n\nb: 1\n", "x\n\n"],
+    ["a: |\n  x", "x"],
+    ["a: |\nb: 1\n", ""],
+    ["a: >\n\n  x\n  y\n\n  z\n    code\n  end\n", "\nx y\nz\n  code\nend\n"],
+    ["a:\n  - |2\n     x\n    y\n", " x\ny\n"],
+    ["a:\n  - b: >1-\n      x\n", " x"],
+  ] as const) {
+    const [first] = (await valuesOf(text, "yaml")).values();
+    assert.equal(first?.value, value, text);
+  }
+});

@@ -1,5 +1,6 @@
 export interface ReadOptions {
-  // As a program sees it: aliases and merge keys are expanded, and empty lists are values. These entries are read-only.
+  // As a program sees it: aliases, merge keys and block scalars are expanded, and empty lists are values.
+  // These entries are read-only.
   resolved?: boolean;
 }
 

@@ -30,6 +30,30 @@ const children = (node: SyntaxNode) => {
 
 const lineStart = (text: string, at: number) => (at === 0 ? 0 : text.lastIndexOf("\n", at - 1) + 1);
 
+// The value of a block scalar, which begins with | or >.
+function readBlock(text: string, node: SyntaxNode): string {
+  // The node ends before its last line end and the empty lines after it. They can be part of the value.
+  const written = text.slice(node.from, node.to) + (/^(?: *\r?\n)*/.exec(text.slice(node.to))?.[0] ?? "");
+  const [first = "", ...lines] = written.split(/\r?\n/);
+  const header = /^[|>][\d+-]*/.exec(first)?.[0] ?? "";
+  let parent = node.parent;
+  while (parent && parent.name !== "Pair" && parent.name !== "BlockSequence") parent = parent.parent;
+  const digit = /\d/.exec(header)?.[0];
+  const indent = digit
+    ? Number(digit) + (parent ? parent.from - lineStart(text, parent.from) : 0)
+    : (lines.map((line) => line.search(/[^ ]/)).find((column) => column >= 0) ?? Infinity);
+  let value = lines.map((line) => line.slice(indent)).join("\n");
+  // > joins lines that are not indented. An empty line between them is a line break.
+  if (header[0] === ">")
+    value = value.replace(
+      /^([^ \t\n].*)\n(\n*)(?=[^ \t\n])/gm,
+      (_, line: string, empty: string) => line + (empty || " "),
+    );
+  if (header.includes("+")) return value;
+  const stripped = value.replace(/(?<!\n)\n+$/, "");
+  return header.includes("-") || stripped === "" ? stripped : value.slice(0, stripped.length + 1);
+}
+
 // After the line end of the node's last value. Comments below it may belong to what follows.
 function endOfLines(text: string, node: SyntaxNode): number {
   let last = node.lastChild;
@@ -141,7 +165,7 @@ export function readYaml(text: string, { resolved }: ReadOptions = {}): Entry[] 
         add(text[node.from] === "'" ? quoteSingle : quoteDouble);
         break;
       case "BlockLiteral":
-        add(null);
+        add(null, resolved ? readBlock(text, node) : raw(node));
         break;
       case "Alias": {
         const target = targetOf(node);
