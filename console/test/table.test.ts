@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { valueInLine } from "../src/editor/valueInLine.ts";
-import { valuesOf, withValue } from "../src/pages/app/values/document.ts";
+import { idOf, isSame, valuesOf, withValue } from "../src/pages/app/values/document.ts";
 import { rowsOf } from "../src/pages/config/table/rows.ts";
 import { addYamlKey, readYaml } from "../src/pages/config/table/yaml.ts";
 
@@ -148,5 +148,24 @@ test("a block scalar is shown as its value, without its header and its indentati
   ] as const) {
     const [first] = (await valuesOf(text, "yaml")).values();
     assert.equal(first?.value, value, text);
+  }
+});
+
+test("a string differs from a number or a boolean with the same text", async () => {
+  for (const [leftFormat, left, rightFormat, right, differs] of [
+    ["yaml", "a: 5", "yaml", "a: '5'", true],
+    ["yaml", "a: true", "yaml", "a: !!str true", true],
+    ["yaml", "a:", "yaml", "a: ''", true],
+    ["json", '{"a": 5}', "json", '{"a": "5"}', true],
+    ["toml", "a = 1.5", "toml", 'a = "1.5"', true],
+    ["yaml", "a: '5'", "yaml", 'b: &x "5"\na: *x', false],
+    ["yaml", "a: 30s", "yaml", "a: '30s'", false],
+    ["yaml", "a: 10.0.0.1", "json", '{"a": "10.0.0.1"}', false],
+    ["env", "a=5", "env", 'a="5"', false],
+    ["properties", "a=5", "yaml", "a: '5'", false],
+  ] as const) {
+    const [before, after] = [await valuesOf(left, leftFormat), await valuesOf(right, rightFormat)];
+    const id = idOf({ key: "a", section: "" });
+    assert.equal(!isSame(before.get(id), after.get(id)), differs, `${left} and ${right}`);
   }
 });

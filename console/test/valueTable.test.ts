@@ -83,6 +83,16 @@ test("differences, missing keys, drafts and gray releases are marked, and the fi
   assert.ok(await phone.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
 });
 
+test("a string that looks like a number is shown in quotation marks, and is edited without them", async () => {
+  await node.publish("dev/typed/default/a.yaml", "pool: 5\n");
+  await node.publish("staging/typed/default/a.yaml", "pool: '5'\n");
+  await node.ask("PUT", "drafts/dev/typed/default/a.yaml", "pool: '5'\n");
+  const page = await console.open("/apps/typed");
+  await row(page, "pool").getByText('→ "5" draft').waitFor();
+  await button(page, 'Edit pool in staging: "5" Differs from dev').click();
+  assert.equal(await page.getByRole("textbox", { name: "pool in staging" }).inputValue(), "5");
+});
+
 test("a value is changed by keyboard after a preview, and all other bytes stay the same", async () => {
   const key = "dev/keys/default/a.yaml";
   const text = (size: number) => `# pool\r\npool:\r\n    idle: 1\r\n    size:  '${size}'  # keep small\r\n`;
@@ -94,10 +104,10 @@ test("a value is changed by keyboard after a preview, and all other bytes stay t
   assert.deepEqual(await violations(page, "[role=dialog]"), []);
   assert.equal(await published(key), text(5));
   await page.keyboard.press("Enter");
-  await button(page, "Edit pool.size in dev: 7").and(page.locator(":focus")).waitFor();
+  await button(page, 'Edit pool.size in dev: "7"').and(page.locator(":focus")).waitFor();
   assert.equal(await published(key), text(7));
   await button(page, "Undo").click();
-  await button(page, "Edit pool.size in dev: 5").waitFor();
+  await button(page, 'Edit pool.size in dev: "5"').waitFor();
 });
 
 test("a value that violates the schema is not published, and stays in its cell until it is canceled", async () => {

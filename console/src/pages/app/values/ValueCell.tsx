@@ -6,7 +6,7 @@ import { parseKey } from "../../../api/keys";
 import { SealedText } from "../../../components/SealedText";
 import type { TranslateOf } from "../../../i18n";
 import { breakable } from "./breakable";
-import { canAdd } from "./document";
+import { canAdd, needsQuotes, type Value } from "./document";
 import { cellId, focusCell, setTyped, useTyped, type Edit, type Target } from "./edits";
 import { hasSealed, type KeyCell, type KeyRow } from "./keyRows";
 import { configHref } from "./plainLinks";
@@ -24,7 +24,8 @@ interface Props {
   t: TranslateOf<typeof texts>; // passed in, because a hook in each of hundreds of cells is slow
 }
 
-function Shown({ value, t }: { value: string | undefined; t: Props["t"] }) {
+function Shown({ value: entry, t }: { value: Value | undefined; t: Props["t"] }) {
+  const value = entry && needsQuotes(entry) ? `"${entry.value}"` : entry?.value;
   if (!value) return <i className={classes.note}>{t(value === undefined ? "removed" : "empty")}</i>;
   if (hasSealed(value))
     return (
@@ -47,7 +48,7 @@ function Current({ row, cell: { value, state, differsFrom }, environments, t }: 
   const differs = differsFrom !== undefined && t("differs", { environment: environments[differsFrom] ?? "" });
   return (
     <>
-      <Shown value={value.value} t={t} />{" "}
+      <Shown value={value} t={t} />{" "}
       {value.origin !== "own" && (
         <span className={classes.tag}>{t(value.origin === "shared" ? "from_shared" : "from_default")}</span>
       )}
@@ -74,7 +75,7 @@ export function ValueCell(props: Props) {
   const typed = useTyped(target);
   const [wasClicked, setClicked] = useState(false); // a restored input does not take the focus
   const place = { key: row.key, environment: target.configKey.env };
-  const initial = (ownsDraft ? next.find(({ gray }) => !gray)?.value : undefined) ?? value?.value ?? "";
+  const initial = (ownsDraft ? next.find(({ gray }) => !gray)?.value?.value : undefined) ?? value?.value ?? "";
   const cancel = () => {
     setTyped(target, undefined);
     focusCell(target);
@@ -92,7 +93,7 @@ export function ValueCell(props: Props) {
           className={classes.edit}
           onSubmit={(event) => {
             event.preventDefault();
-            const isQuoted = value?.isQuoted ?? row.cells.some((one) => one.value?.isQuoted);
+            const isQuoted = value ? value.isQuoted === true : row.cells.some((one) => one.value?.isQuoted);
             review({ ...target, value: typed, isQuoted });
           }}
           onKeyDown={(event) => event.key === "Escape" && !event.nativeEvent.isComposing && cancel()}

@@ -10,7 +10,6 @@ export interface KeyName {
 
 export interface Value extends Entry, KeyName {
   line: number;
-  isQuoted: boolean;
 }
 
 export type Values = ReadonlyMap<string, Value>;
@@ -18,6 +17,20 @@ export type Values = ReadonlyMap<string, Value>;
 export const idOf = ({ section, key }: KeyName) => `${section}\n${key}`;
 
 export const hasKeys = (format: Format) => format !== "text" && format !== "xml";
+
+// Without quotation marks, a parser can read these as a number, a date, a boolean, null, a list or a map.
+const literal =
+  /^([+-]?(\.?\d[\d_]*(\.[\d_]*)?(e[+-]?\d+)?|0[box][\da-f_]+|\.inf|\.nan)|\d{4}-\d\d-\d\d([t ][\d:.z+-]+)?|true|false|yes|no|on|off|null|~|\[.*\]|\{.*\}|)$/i;
+
+// Such as the string "5".
+export const needsQuotes = ({ value, isQuoted }: Entry) => isQuoted === true && literal.test(value);
+
+// "5" differs from 5, but "a" does not differ from a. A format without types is compared by its text.
+export function isSame(a: Entry | undefined, b: Entry | undefined) {
+  if (!a || !b) return a === b;
+  const haveTypes = a.isQuoted !== undefined && b.isQuoted !== undefined;
+  return a.value === b.value && (!haveTypes || needsQuotes(a) === needsQuotes(b));
+}
 
 const separators: Partial<Record<Format, RegExp>> = { yaml: /^---(\s|$)/, properties: /^[#!]---\s*$/ };
 const profileKey = /^spring\.(config\.activate\.on-profile|profiles)(\[\d+\])?$/;
@@ -32,8 +45,7 @@ async function documentsOf(text: string, format: Format) {
       end += passed.length + 1;
       if (separators[format]?.test(passed)) documents.push([]);
     }
-    const isQuoted = format !== "properties" && /["']/.test(text.charAt(entry.from));
-    documents.at(-1)?.push({ ...entry, line, isQuoted });
+    documents.at(-1)?.push({ ...entry, line });
   }
   return documents.filter((entries) => entries.length > 0);
 }
@@ -65,6 +77,6 @@ export async function withValue(text: string, format: Format, name: KeyName, val
   // A new map replaces a merged one of the same name, with all of its keys.
   const losesKeys = !found && [...before.keys()].some((id) => !after.has(id));
   if (written?.value !== value || losesKeys) return undefined;
-  const needsQuotes = !found && isQuoted && format === "yaml";
-  return needsQuotes ? replaceValue(next, { ...written, write: JSON.stringify }, value) : next;
+  const addsQuotes = !found && isQuoted && format === "yaml";
+  return addsQuotes ? replaceValue(next, { ...written, write: JSON.stringify }, value) : next;
 }

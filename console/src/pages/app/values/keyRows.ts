@@ -1,6 +1,6 @@
 // The keys of a config as rows, with the value that each environment has, and the values that are on their way.
 import { sealedPattern } from "../../../api/sealed";
-import type { KeyName, Value, Values } from "./document";
+import { isSame, type KeyName, type Value, type Values } from "./document";
 
 export type Origin = "own" | "default" | "shared";
 
@@ -20,8 +20,8 @@ export interface Column {
 
 export interface KeyCell {
   value: (Value & Pick<Layer, "config" | "origin">) | undefined;
-  overrides: string | undefined; // the shared value
-  next: { gray: string | undefined; value: string | undefined }[];
+  overrides: Value | undefined; // the shared value
+  next: { gray: string | undefined; value: Value | undefined }[];
   state: Column["state"];
   differsFrom?: number; // the nearest column to the left that has a value
 }
@@ -60,11 +60,11 @@ function resolve({ layers, siblings, state }: Column) {
   const cellOf = (id: string): KeyCell => {
     const value = live.get(id);
     const overridden = value && value.origin !== "shared" ? shared.find(({ values }) => values.has(id)) : undefined;
-    const next = coming.map(({ gray, values }) => ({ gray, value: values.get(id)?.value }));
+    const next = coming.map(({ gray, values }) => ({ gray, value: values.get(id) }));
     return {
       value,
-      overrides: overridden?.values.get(id)?.value,
-      next: next.filter((one) => one.value !== value?.value),
+      overrides: overridden?.values.get(id),
+      next: next.filter((one) => !isSame(one.value, value)),
       state,
     };
   };
@@ -73,11 +73,11 @@ function resolve({ layers, siblings, state }: Column) {
 
 // Equal secrets have different ciphertexts, so these are not compared.
 function markDifferences(cells: KeyCell[]) {
-  let left: { column: number; value: string } | undefined;
+  let left: { column: number; value: Value } | undefined;
   for (const [column, cell] of cells.entries()) {
     if (!cell.value || hasSealed(cell.value.value)) continue;
-    if (left && left.value !== cell.value.value) cell.differsFrom = left.column;
-    left = { column, value: cell.value.value };
+    if (left && !isSame(left.value, cell.value)) cell.differsFrom = left.column;
+    left = { column, value: cell.value };
   }
 }
 

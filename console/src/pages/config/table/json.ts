@@ -29,11 +29,12 @@ export function readJson(text: string, { resolved }: ReadOptions = {}): Entry[] 
       let index = 0;
       for (let item = node.firstChild; item; item = item.nextSibling)
         if (![",", "[", "]", "⚠"].includes(item.name)) visit(item, `${path}[${index++}]`);
-      if (resolved && index === 0) entries.push({ key: path, value: "[]", from: node.from, to: node.to, write: null });
+      if (resolved && index === 0)
+        entries.push({ key: path, value: "[]", isQuoted: false, from: node.from, to: node.to, write: null });
     } else if (["String", "Number", "True", "False", "Null"].includes(node.name)) {
-      const write =
-        node.name === "String" ? JSON.stringify : (value: string) => (isLiteral(value) ? value : JSON.stringify(value));
-      entries.push({ key: path, value: node.name === "String" ? read(raw) : raw, from: node.from, to: node.to, write });
+      const isQuoted = node.name === "String";
+      const write = isQuoted ? JSON.stringify : (value: string) => (isLiteral(value) ? value : JSON.stringify(value));
+      entries.push({ key: path, value: isQuoted ? read(raw) : raw, isQuoted, from: node.from, to: node.to, write });
     }
   };
   for (let node = jsonLanguage.parser.parse(text).topNode.firstChild; node; node = node.nextSibling) visit(node, "");

@@ -60,7 +60,7 @@ export function readToml(text: string): Entry[] {
     const [from, to] = [first.index, last.index + last[0].length];
     const raw = text.slice(from, to);
     const key = table + namesIn(tokens.slice(0, sign)).join(".");
-    entries.push({ key, value: unquote(raw), from, to, write: writerFor(raw) });
+    entries.push({ key, value: unquote(raw), isQuoted: /^["']/.test(raw), from, to, write: writerFor(raw) });
   }
   return entries;
 }

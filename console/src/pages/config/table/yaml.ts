@@ -30,6 +30,13 @@ const children = (node: SyntaxNode) => {
 
 const lineStart = (text: string, at: number) => (at === 0 ? 0 : text.lastIndexOf("\n", at - 1) + 1);
 
+// A tag such as !!str or !!int overrides the way in which the value is written.
+function hasQuotes(text: string, { name, parent }: SyntaxNode): boolean {
+  const tag = (parent?.name === "Anchored" ? parent.parent : parent)?.getChild("Tag");
+  const type = tag && /^!!(str|int|float|bool|null)$/.exec(text.slice(tag.from, tag.to))?.[1];
+  return type ? type === "str" : name === "QuotedLiteral" || name === "BlockLiteral";
+}
+
 // The value of a block scalar, which begins with | or >.
 function readBlock(text: string, node: SyntaxNode): string {
   // The node ends before its last line end and the empty lines after it. They can be part of the value.
@@ -131,10 +138,11 @@ export function readYaml(text: string, { resolved }: ReadOptions = {}): Entry[] 
 
   const visit = (node: SyntaxNode, key: string, via?: SyntaxNode) => {
     const add = (write: Entry["write"], value = readScalar(raw(node))) => {
-      if (via) return entries.push({ key, value, from: via.from, to: via.to, write: null });
+      const isQuoted = hasQuotes(text, node);
+      if (via) return entries.push({ key, value, isQuoted, from: via.from, to: via.to, write: null });
       const from = node.name === "Pair" ? node.to : node.from;
       const remove = removalOf(text, node);
-      return entries.push({ key, value, from, to: node.to, write, ...(remove && { remove }) });
+      return entries.push({ key, value, isQuoted, from, to: node.to, write, ...(remove && { remove }) });
     };
     switch (node.name) {
       case "BlockMapping":
