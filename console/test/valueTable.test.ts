@@ -93,6 +93,27 @@ test("a string that looks like a number is shown in quotation marks, and is edit
   assert.equal(await page.getByRole("textbox", { name: "pool in staging" }).inputValue(), "5");
 });
 
+test("the table says that it does not merge profiles, imports and documents, if there are any", async () => {
+  await node.publish("dev/plain/default/application.yaml", "---\npool: 5\n");
+  const page = await console.open("/apps/plain");
+  await hasKeys(page, "pool");
+  const note = page.getByRole("note").filter({ hasText: "does not merge" });
+  assert.equal(await note.count(), 0);
+  for (const [app, name, text] of [
+    ["later", "application.yaml", "pool: 5\n---\npool: 6\n"],
+    ["importing", "application.yaml", "pool: 5\nspring.config.import: db.yaml\n"],
+    ["profiled", "application-eu.yaml", "pool: 6\n"],
+  ] as const) {
+    await node.publish(`dev/${app}/default/${name}`, text);
+    await goTo(page, `/apps/${app}`);
+    await page.getByRole("heading", { level: 1, name: app }).waitFor();
+    await note.waitFor();
+  }
+  assert.deepEqual(await violations(page), []);
+  await note.getByRole("link").click();
+  await page.getByRole("tab", { name: "Explain", selected: true }).waitFor();
+});
+
 test("a value is changed by keyboard after a preview, and all other bytes stay the same", async () => {
   const key = "dev/keys/default/a.yaml";
   const text = (size: number) => `# pool\r\npool:\r\n    idle: 1\r\n    size:  '${size}'  # keep small\r\n`;

@@ -1,5 +1,5 @@
 import { lazy, Suspense, useMemo, useState, type KeyboardEvent } from "react";
-import { Button, Checkbox, EmptyState, Group as Line, Text } from "@mantine/core";
+import { Alert, Button, Checkbox, EmptyState, Group as Line, Text } from "@mantine/core";
 import { IconSearch } from "@tabler/icons-react";
 
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
@@ -8,9 +8,10 @@ import { AnchorLink } from "../../../components/links";
 import { useTexts } from "../../../i18n";
 import { rowId } from "../configs/matrix";
 import { ConfigRows } from "./ConfigRows";
+import { isUnmerged } from "./document";
 import { focusCell, type Edit } from "./edits";
 import { filterOf, type Filter } from "./filter";
-import { isLarge, isOptional, type Group } from "./groups";
+import { isLarge, isOfProfile, isOptional, type Group } from "./groups";
 import { useFollow } from "./plainLinks";
 import { texts } from "./texts";
 import { useKeyRows } from "./useKeyRows";
@@ -66,6 +67,7 @@ export function ValueTable({ app, cluster, environments, groups, text, only, sel
     const rows = rowsOf(group, loaded?.rows ?? []);
     return !loaded || loaded.error || rows.length > 0 || matches(group) ? [{ group, loaded, rows }] : [];
   });
+  const hasUnmerged = groups.some(isOfProfile) || shown.some(({ loaded }) => loaded?.rows.some(isUnmerged));
 
   const checkbox = (label: string, of: Group[]) => {
     if (!selected) return null;
@@ -88,6 +90,20 @@ export function ValueTable({ app, cluster, environments, groups, text, only, sel
 
   return (
     <>
+      {hasUnmerged && (
+        <Alert color="gray" role="note" py={6} mb="xs">
+          {t("not_merged")}{" "}
+          <AnchorLink
+            inherit
+            underline="always"
+            to="/apps/$app"
+            params={{ app }}
+            search={{ tab: "explain", cluster: cluster === "default" ? undefined : cluster }}
+          >
+            {t("explain")}
+          </AnchorLink>
+        </Alert>
+      )}
       {shown.length > 0 && (
         // It only catches the events of the links and buttons inside.
         <div

@@ -60,6 +60,10 @@ export async function valuesOf(text: string, format: Format): Promise<Values> {
   return new Map(values.map((value) => [idOf(value), value]));
 }
 
+// With such a key, a program can get other values than the table shows.
+export const isUnmerged = ({ key, section }: KeyName) =>
+  section !== "" || /^spring\.config\.(import|activate)\b/.test(key);
+
 // Not a list item: it would replace the whole inherited list.
 export const canAdd = ({ key, section }: KeyName, format: Format) =>
   canAddKeys(format) && section === "" && !key.includes("[");

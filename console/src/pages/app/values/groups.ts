@@ -40,6 +40,8 @@ function indexOf(all: readonly Row[], cluster: string) {
 // Clients get any other shared config only if they ask for it.
 export const isOptional = ({ isShared, name }: Group) => isShared && stemOf(name) !== "application";
 
+export const isOfProfile = ({ name }: Group) => name.startsWith("application-");
+
 export function groupsOf(rows: readonly Row[], sharedRows: readonly Row[], cluster: string, environments: string[]) {
   const [own, shared] = [indexOf(rows, cluster), indexOf(sharedRows, cluster)];
   const groupOf = (name: string, isShared: boolean): Group => {

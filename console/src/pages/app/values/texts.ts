@@ -17,6 +17,9 @@ export const texts = defineTexts("value-table", {
     secret_note: "Secret config. Open it to reveal its values.",
     text_note: "Not a key-value format. Open it to see its content.",
     no_keys: "No keys yet.",
+    not_merged:
+      "This table does not merge profiles, imports or the documents of a config. They can override these values.",
+    explain: "See what an instance gets",
     open: "{{name}} in {{environment}},",
     release: "Release {{version}}",
     unpublished: "Not published",
@@ -70,6 +73,8 @@ export const texts = defineTexts("value-table", {
     secret_note: "机密配置，请打开后查看。",
     text_note: "非键值格式，请打开后查看内容。",
     no_keys: "暂无键。",
+    not_merged: "此表不合并 profile、导入的配置和同一配置中的多个文档，它们可能覆盖表中的值。",
+    explain: "查看实例实际得到的值",
     open: "{{environment}} 环境的 {{name}}，",
     release: "版本 {{version}}",
     unpublished: "未发布",
