@@ -139,13 +139,27 @@ test("a value that violates the schema is not published, and stays in its cell u
   await (await change(page, "Edit pool in dev", "many")).getByText(/integer/).waitFor();
   assert.ok(await button(page, "Publish to dev").isDisabled());
   await page.keyboard.press("Escape");
-  await page.reload();
+  await page.getByRole("tab", { name: "Instances" }).click();
+  await page.getByText("No instances are reading this").waitFor();
+  await page.goBack();
   const input = page.getByRole("textbox", { name: "pool in dev" });
   assert.equal(await input.inputValue(), "many");
   await input.press("Escape");
   await change(page, "Edit wait in dev", "2");
   await submit(page);
   assert.equal(await published(key), "pool: 5\nwait: 2\n");
+});
+
+test("a typed value is not stored in the browser, and those that 1.1.0 stored are removed", async () => {
+  await node.publish("dev/private/default/a.yaml", "token: none\n");
+  const page = await console.open("/apps/private");
+  await page.evaluate(() => localStorage.setItem("typed-values:ben", '["hunter1"]'));
+  await page.reload();
+  await change(page, "Edit token in dev", "hunter2");
+  assert.doesNotMatch(
+    await page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }])),
+    /hunter/,
+  );
 });
 
 test("a release that arrives just before the publish is merged, not overwritten", async () => {

@@ -1,8 +1,9 @@
-// Values that were typed into cells and not submitted yet. They survive filters, other pages and a reload.
+// Values that were typed into cells and not submitted yet. They survive filters and other pages.
+// They stay in memory only: a value can be a password, and must not outlast the login.
 import { useSyncExternalStore } from "react";
 
-import { createKeptList } from "../../../api/kept";
 import { formatKey, type ConfigKey } from "../../../api/keys";
+import { createStore } from "../../../api/store";
 import type { Format } from "../../../editor/types";
 import type { Config } from "../configs/matrix";
 import type { KeyName } from "./document";
@@ -18,19 +19,16 @@ export interface Edit extends Target {
   isQuoted: boolean; // in the config that it is inherited from, or else in another environment
 }
 
-const edits = createKeptList("typed-values");
+const edits = createStore<Readonly<Record<string, string | undefined>>>({});
 
 export const cellId = ({ configKey, section, key }: Target) => JSON.stringify([formatKey(configKey), section, key]);
 
-export function setTyped(target: Target, value: string | undefined) {
-  const id = cellId(target);
-  const others = edits.get().filter((one) => !one.startsWith(id));
-  edits.set(value === undefined ? others : [...others, id + value]);
-}
+export const setTyped = (target: Target, value: string | undefined) =>
+  edits.set({ ...edits.get(), [cellId(target)]: value });
 
 export function useTyped(target: Target): string | undefined {
   const id = cellId(target);
-  return useSyncExternalStore(edits.subscribe, () => edits.get().find((one) => one.startsWith(id)))?.slice(id.length);
+  return useSyncExternalStore(edits.subscribe, () => edits.get()[id]);
 }
 
 // Once the cell has switched between its value and its input.
