@@ -238,6 +238,24 @@ test("with approvals, an edit becomes a change request, which the table and the 
   await page.getByRole("row", { name: "bank" }).getByRole("link", { name: "#1" }).waitFor();
 });
 
+test("during a freeze time, an edit is published only as an emergency, with a reason", async (t) => {
+  const key = "dev/cold/default/a.yaml";
+  await node.publish(key, "pool: 5\n");
+  const freeze = { from: "2020-01-01T00:00:00Z", until: "2099-01-01T00:00:00Z", reason: "stocktaking" };
+  await node.ask("PUT", "environments/dev", { freezes: [freeze] });
+  t.after(() => node.ask("PUT", "environments/dev", { freezes: [] }));
+  const page = await console.open("/apps/cold");
+  const dialog = await change(page, "Edit pool in dev", "6");
+  await dialog.getByText(/dev is frozen until .* stocktaking/).waitFor();
+  await button(page, "Open a change request").waitFor();
+  assert.equal(await dialog.getByRole("button", { name: /^Publish/ }).count(), 0);
+  await button(page, "Emergency publish").click();
+  await dialog.getByRole("textbox", { name: "Why is this an emergency?" }).fill("The pool is exhausted");
+  assert.equal(await published(key), "pool: 5\n");
+  await submit(page, "Emergency publish");
+  assert.equal(await published(key), "pool: 6\n");
+});
+
 test("with required steps, an edit becomes a rollout, whose progress the table and the list show", async (t) => {
   const key = "staging/fleet/default/a.yaml";
   await node.publish(key, "pool: 5\n");
