@@ -218,3 +218,12 @@ test("a request that needs no approval and has none is not shown as approved", a
   const page = await console.open("/changes");
   await page.getByRole("row", { name: "Unreviewed" }).getByText("Review optional").waitFor();
 });
+
+test("the author is not told to wait for an approval that is not needed", async () => {
+  const configs = [{ key: "dev/free/default/a.yaml", content: "pool: 6\n" }];
+  await node.publish("dev/free/default/a.yaml", "pool: 5\n");
+  const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "Optional", configs });
+  const page = await console.open(`/changes/${number}`);
+  await page.getByRole("textbox", { name: "Review", exact: true }).waitFor();
+  assert.equal(await page.getByText("another user must approve it").count(), 0);
+});

@@ -72,6 +72,7 @@ export function ReviewForm({ request, rights, next, isShown }: Props) {
     onSettled: () => client.invalidateQueries({ queryKey: ["change-requests"] }),
   });
   const isSentBack = request.status === "sent_back";
+  const needsOthers = request.authors.includes(user) && Boolean(request.approvals_missing);
   const mayComment = !isEmpty && !send.isPending;
   return (
     <section>
@@ -87,7 +88,7 @@ export function ReviewForm({ request, rights, next, isShown }: Props) {
       />
       {send.error && <Failure error={send.error} />}
       <Group justify="flex-end" mt="xs" gap="xs">
-        {!isSentBack && (request.authors.includes(user) || rights.lacksReveal) && (
+        {!isSentBack && (needsOthers || rights.lacksReveal) && (
           <Text size="sm" c="dimmed" flex="1 1 200px">
             {t(rights.lacksReveal ? "lacks_reveal" : isAuthorByKey(request, user) ? "own_key" : "own")}
           </Text>
