@@ -1,6 +1,7 @@
 // The documentation that a node serves: each page is found, searched in both languages, and read without anything from
 // elsewhere. Its links are checked when it is built (docs/site/build.py).
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
 
@@ -87,4 +88,10 @@ test("a page leads to itself in the other language, and asks nobody but the node
   assert.equal(new URL(page.url()).pathname, "/docs/zh/backup.html");
   assert.equal(await page.locator("html").getAttribute("lang"), "zh");
   assert.deepEqual([...new Set(asked)], [console.url]);
+});
+
+test("a picture is served as it was taken: only studio.ts reduces its colors", async () => {
+  const path = "docs/images/console-publish-en.png";
+  const served = await (await fetch(`${console.url}/${path}`)).arrayBuffer();
+  assert.ok(readFileSync(`${import.meta.dirname}/../../${path}`).equals(Buffer.from(served)));
 });

@@ -18,8 +18,6 @@ import sys
 import tomllib
 import urllib.parse
 
-from PIL import Image
-
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 LANGUAGES = {"en": "", "zh": "zh/"}
 NAMES = {"en": "config-center", "zh": "config-center 配置中心"}
@@ -317,9 +315,6 @@ def main():
             shutil.copy(made / file, to)
         shutil.copytree(ROOT / "docs/images", to / "images")
         remove_what_no_page_names(to)
-        for picture in to.glob("images/*.png"):  # with 256 colours, a third of the size
-            with Image.open(picture) as image:
-                image.convert("RGB").quantize(256, dither=Image.Dither.NONE).save(picture, optimize=True)
     (out / "licenses.txt").write_text(licenses())
     complaints = sorted(set(dead_links(out)))
     print("\n".join(complaints), file=sys.stderr)
