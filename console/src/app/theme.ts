@@ -88,6 +88,19 @@ export const themeWith = (close: string, moreOptions: string) => {
       Button: Button.extend({ defaultProps: { size: "sm" } }),
       ActionIcon: ActionIcon.extend({ defaultProps: { variant: "subtle", color: "gray" } }),
       Badge: Badge.extend({ defaultProps: { variant: "light", tt: "none", fw: 500 } }),
+      // A long text wraps: its end often says where a role applies.
+      Pill: {
+        styles: {
+          root: {
+            flex: "0 1 auto",
+            height: "auto",
+            minHeight: "var(--pill-height)",
+            borderRadius: "calc(var(--pill-height) / 2)",
+          },
+          label: { height: "auto", whiteSpace: "normal", overflowWrap: "anywhere", lineHeight: 1.3, paddingBlock: 2 },
+          remove: { height: "var(--pill-height)" },
+        },
+      },
       InputWrapper: { styles: { required: { color: "var(--mantine-color-dimmed)" } } },
       TextInput: TextInput.extend({ defaultProps: { size: "sm" } }),
       PasswordInput: PasswordInput.extend({ defaultProps: { size: "sm" } }),

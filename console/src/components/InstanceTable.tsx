@@ -87,20 +87,19 @@ function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[]
     const config: Column<Instance> = {
       id: "config",
       title: t("config"),
+      wrap: true,
       sort: ({ key }) => key,
       cell: (one) => {
         const { key } = one;
         const place = parseKey(key);
         return (
           <>
-            <Group gap={8} wrap="nowrap">
+            <Group gap="0 6px" title={key} style={{ overflowWrap: "anywhere" }}>
               <EnvironmentBadge name={place.env} size="sm" />
-              <span className="ellipsis" title={key}>
-                <Text span inherit c="dimmed">
-                  <ApplicationName name={place.app} /> /{" "}
-                </Text>
-                <ConfigLink to={place} tab="instances" />
-              </span>
+              <Text span inherit c="dimmed">
+                <ApplicationName name={place.app} /> /
+              </Text>{" "}
+              <ConfigLink to={place} tab="instances" />
             </Group>
             <Box hiddenFrom="sm" className="mono ellipsis">
               {nameOf(one)}
