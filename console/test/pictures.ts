@@ -134,7 +134,7 @@ for (const language of ["en", "zh"] as const) {
   await take("publish", 800, "/apps/petclinic/staging/default/api-gateway.yml", "8090", (page) =>
     page.keyboard.press("Control+Enter"),
   );
-  await take("review", 770, "/changes/1", "pool.size");
+  await take("review", 816, "/changes/1", "pool.size");
   await take("gray", 538, "/apps/shop/prod/default/limits.yaml?tab=gray", "shop-10");
   await take("promote", 620, "/compare?from=staging/shop&to=prod/shop", "application.yaml", press(said.promote));
   await take("compare", 500, "/compare?from=staging/shop&to=prod/shop", "application.yaml");
