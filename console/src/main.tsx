@@ -6,9 +6,6 @@ import { loadRevision } from "./api/live";
 import { firstSession } from "./api/session";
 import { App } from "./app/App";
 
-// Version 1.1.0 stored values that were typed into the table of an application.
-for (const name of Object.keys(localStorage)) if (name.startsWith("typed-values:")) localStorage.removeItem(name);
-
 // Requested before anything is drawn: the first page depends on the session, and live updates on the revision.
 // Without a login, the node would refuse the revision, and record that in the audit log.
 const session = firstSession().then(
