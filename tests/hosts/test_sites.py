@@ -107,7 +107,7 @@ def rotate_the_secrets(shop, bed):
     shop.request("GET", CONFIG, token=token)
     after = secrets_on(bed, "far1")
     assert before["raft.secret"] != after["raft.secret"] == secrets_on(bed, "app1")["raft.secret"]
-    assert after.keys() == {"raft.secret", "security.encryption_key"}
+    assert after.keys() == {"raft.secret"}, "an observer has neither the encryption key nor the secret of tokens"
 
     shop("deploy", "apply", "--end-sessions", "--no-verify")
     shop.request("GET", CONFIG, token=token, expect=401)
