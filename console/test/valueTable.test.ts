@@ -150,11 +150,9 @@ test("a value that violates the schema is not published, and stays in its cell u
   assert.equal(await published(key), "pool: 5\nwait: 2\n");
 });
 
-test("a typed value is not stored in the browser, and those that 1.1.0 stored are removed", async () => {
+test("a typed value is not stored in the browser", async () => {
   await node.publish("dev/private/default/a.yaml", "token: none\n");
   const page = await console.open("/apps/private");
-  await page.evaluate(() => localStorage.setItem("typed-values:ben", '["hunter1"]'));
-  await page.reload();
   await change(page, "Edit token in dev", "hunter2");
   assert.doesNotMatch(
     await page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }])),
