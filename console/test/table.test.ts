@@ -151,6 +151,18 @@ test("a block scalar is shown as its value, without its header and its indentati
   }
 });
 
+test("a scalar is shown with its escapes decoded and its lines folded", async () => {
+  for (const [text, value] of [
+    ['a: "\\x41\\e\\U00004e2d"\n', "A\x1b中"],
+    ['a: "x\n  y\\\n  z"\n', "x yz"],
+    ["a: 'it''s\n\n  so'\n", "it's\nso"],
+    ["a: x\n  y\n", "x y"],
+  ] as const) {
+    const [first] = (await valuesOf(text, "yaml")).values();
+    assert.equal(first?.value, value, text);
+  }
+});
+
 test("a string differs from a number or a boolean with the same text", async () => {
   for (const [leftFormat, left, rightFormat, right, differs] of [
     ["yaml", "a: 5", "yaml", "a: '5'", true],

@@ -1,5 +1,6 @@
 import { yamlLanguage } from "@codemirror/lang-yaml";
 import type { SyntaxNode } from "@lezer/common";
+import { CST } from "yaml";
 
 import type { Entry, ReadOptions } from "./entry";
 
@@ -11,14 +12,12 @@ const isPlain = (value: string) =>
   /^[^\s\-?:,[\]{}#&*!|>'"%@`][^\r\n,[\]{}]*$|^-?[\w.][^\r\n,[\]{}]*$/.test(value) && !/: |:$| #|\s$/.test(value);
 const writePlain = (value: string) => (isPlain(value) ? value : quoteDouble(value));
 
-function readScalar(raw: string): string {
-  if (raw.startsWith("'")) return raw.slice(1, -1).replace(/''/g, "'");
-  if (!raw.startsWith('"')) return raw;
-  try {
-    return JSON.parse(raw) as string;
-  } catch {
-    return raw.slice(1, -1); // escapes that JSON does not have
-  }
+// The text may be unfinished, so an error leaves the best guess.
+const decode = (token: CST.FlowScalar | CST.BlockScalar) => CST.resolveAsScalar(token, false, () => undefined).value;
+
+function readScalar(source: string): string {
+  const type = source[0] === "'" ? "single-quoted-scalar" : source[0] === '"' ? "double-quoted-scalar" : "scalar";
+  return decode({ type, offset: 0, indent: 0, source });
 }
 
 const marks = new Set(["Key", "Comment", ":", "-", "?", ",", "[", "]", "{", "}", "Anchor", "Tag", "⚠"]);
@@ -41,24 +40,14 @@ function hasQuotes(text: string, { name, parent }: SyntaxNode): boolean {
 function readBlock(text: string, node: SyntaxNode): string {
   // The node ends before its last line end and the empty lines after it. They can be part of the value.
   const written = text.slice(node.from, node.to) + (/^(?: *\r?\n)*/.exec(text.slice(node.to))?.[0] ?? "");
-  const [first = "", ...lines] = written.split(/\r?\n/);
-  const header = /^[|>][\d+-]*/.exec(first)?.[0] ?? "";
+  const [, header = "", source = ""] = /^([|>][\d+-]*).*\r?\n?([^]*)/.exec(written) ?? [];
   let parent = node.parent;
   while (parent && parent.name !== "Pair" && parent.name !== "BlockSequence") parent = parent.parent;
-  const digit = /\d/.exec(header)?.[0];
-  const indent = digit
-    ? Number(digit) + (parent ? parent.from - lineStart(text, parent.from) : 0)
-    : (lines.map((line) => line.search(/[^ ]/)).find((column) => column >= 0) ?? Infinity);
-  let value = lines.map((line) => line.slice(indent)).join("\n");
-  // > joins lines that are not indented. An empty line between them is a line break.
-  if (header[0] === ">")
-    value = value.replace(
-      /^([^ \t\n].*)\n(\n*)(?=[^ \t\n])/gm,
-      (_, line: string, empty: string) => line + (empty || " "),
-    );
-  if (header.includes("+")) return value;
-  const stripped = value.replace(/(?<!\n)\n+$/, "");
-  return header.includes("-") || stripped === "" ? stripped : value.slice(0, stripped.length + 1);
+  const place = { offset: 0, indent: parent ? parent.from - lineStart(text, parent.from) : 0 };
+  const props: CST.Token[] = [{ type: "block-scalar-header", ...place, source: header }];
+  const value = decode({ type: "block-scalar", ...place, props, source });
+  // The library adds a line end that the text lacks. The server's parser does not.
+  return /\n *$/.test(source) ? value : value.replace(/\n$/, "");
 }
 
 // After the line end of the node's last value. Comments below it may belong to what follows.
