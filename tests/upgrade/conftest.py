@@ -32,7 +32,8 @@ def packages(tmp_path_factory):
     """The folder with the packages of this version. As for tests/hosts, CONFIG_CENTER_TEST_PACKAGES can name one."""
     if given := os.environ.get("CONFIG_CENTER_TEST_PACKAGES"):
         return pathlib.Path(given).resolve()
-    return previous_release.pack(previous_release.ROOT, BINARY, tmp_path_factory.mktemp("packages"))
+    agent = pathlib.Path(BINARY).with_name("config-center-agent")
+    return previous_release.pack(previous_release.ROOT, BINARY, agent, tmp_path_factory.mktemp("packages"))
 
 
 @pytest.fixture

@@ -49,9 +49,9 @@ def build():
     shutil.rmtree(source() / "build")
 
 
-def pack(tree, program, output):
-    """With the script of that source tree. It makes images only with an agent, whose image no test here runs."""
-    run("script/package", "--binary", program, "--agent", program, "--output", output, cwd=tree)
+def pack(tree, program, agent, output):
+    """With the script of that source tree."""
+    run("script/package", "--binary", program, "--agent", agent, "--output", output, cwd=tree)
     return output
 
 
@@ -63,7 +63,8 @@ def packages():
         for name, version in re.findall(r"^(\S+)==(\S+)", (source() / "docs/site/requirements.txt").read_text(), re.M):
             licenses = source() / f"build/none/documentation/packages/{name.replace('-', '_')}-{version}.dist-info"
             licenses.mkdir(parents=True, exist_ok=True)
-        pack(source(), PROGRAM, FOLDER / "packing").rename(folder)
+        # It makes images only with an agent. No test runs that release's agent image, so the program stands in.
+        pack(source(), PROGRAM, PROGRAM, FOLDER / "packing").rename(folder)
     return folder
 
 
