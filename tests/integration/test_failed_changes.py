@@ -109,7 +109,8 @@ def test_stopped_gray_release_says_which_instance_and_why(node, admin, cli, app,
         change = failed_change(admin, app, fleet)
         why = f"{fleet.got('bad')[0]} refused it"
     assert change["action"] == action and why in change["failure"]["reason"]
-    assert f"{word.upper()} automatically: {why}" in cli("history", f"prod/{app}").stdout
+    history = cli("history", f"prod/{app}").stdout
+    assert f"{word.upper()} automatically: {why}" in history and f"config-center instances {key}\n" in history
     started, stopped = chat(f"system {word} the gray release")
     assert "started a gray release" in started and why in stopped
 

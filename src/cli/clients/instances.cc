@@ -16,6 +16,7 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
+#include "model/rollout.h"
 
 namespace cc::cli {
 namespace {
@@ -34,6 +35,10 @@ Result<contract::InstanceFilter> key_or_prefix(const std::string& where) {
   while (prefix.ends_with('/'))
     prefix.pop_back();
   return prefix.empty() ? contract::InstanceFilter() : contract::InstanceFilter{.prefix = prefix + "/"};
+}
+
+std::string gray_title(const std::string& name) {
+  return start_of_rollout(name) ? name : translated("gray release {}", name);
 }
 
 std::string states_text(const StateCounts& states) {
@@ -65,7 +70,7 @@ namespace {
 // "release 2: the pool is empty"
 std::string last_refusal_text(const std::optional<contract::InstanceRefusal>& refusal) {
   if (!refusal) return {};
-  const std::string content = !refusal->gray.empty()  ? translated("gray release {}", refusal->gray)
+  const std::string content = !refusal->gray.empty()  ? gray_title(refusal->gray)
                               : refusal->version != 0 ? translated("release {}", refusal->version)
                                                       : translated("earlier content");
   return refusal->reason.empty() ? content : translated("{}: {}", content, refusal->reason);

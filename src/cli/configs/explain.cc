@@ -8,6 +8,7 @@
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/clients/known_instances.h"
 #include "cli/commands.h"
 #include "cli/configs/git_source.h"
 #include "cli/option_checks.h"
@@ -30,7 +31,7 @@ std::string why_change_is_unknown(const LastChange& change) {
 }
 
 std::string changed_release_name(Version version, const std::string& gray) {
-  return gray.empty() ? translated("release {}", version) : translated("gray release {}", gray);
+  return gray.empty() ? translated("release {}", version) : gray_title(gray);
 }
 
 // "li, 2026-01-02 04:04:05, version 3, change request 12, published by zhang: raise the pool"

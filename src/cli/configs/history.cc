@@ -5,6 +5,7 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/clients/known_instances.h"
 #include "cli/commands.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/recent_changes.h"
@@ -46,10 +47,11 @@ std::string release_comment(const ReleaseInfo& release) {
 }
 
 std::string gray_content_comment(const GrayContentInfo& gray) {
-  const std::string mark = gray.status == "promoted"    ? translated("gray release {} promoted", gray.name)
-                           : gray.status == "abandoned" ? translated("gray release {} abandoned", gray.name)
-                           : gray.status == "replaced"  ? translated("earlier content of gray release {}", gray.name)
-                                                        : translated("gray release {} is running", gray.name);
+  const std::string title = gray_title(gray.name);
+  const std::string mark = gray.status == "promoted"    ? translated("{} promoted", title)
+                           : gray.status == "abandoned" ? translated("{} abandoned", title)
+                           : gray.status == "replaced"  ? translated("earlier content of {}", title)
+                                                        : translated("{} is running", title);
   return "(" + mark + ") " + gray.comment;
 }
 

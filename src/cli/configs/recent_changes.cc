@@ -56,10 +56,10 @@ Result<> add_running_gray_releases(Session& session, const RecentChangesQuery& q
     if (!is_asked_for(query, parts_of(gray.key))) continue;
     pending.gray_releases.push_back(running.json.at("items").at(i));
     const std::string percent = percent_text(gray.rule.share());
-    pending.text += gray.held ? translated("gray release {} of {} is paused: {}%, instances: {}\n", gray.name, gray.key,
+    pending.text += gray.held ? translated("{} of {} is paused: {}%, instances: {}\n", gray_title(gray.name), gray.key,
                                            percent, gray.instances)
-                              : translated("gray release {} of {} is running: {}%, instances: {}\n", gray.name,
-                                           gray.key, percent, gray.instances);
+                              : translated("{} of {} is running: {}%, instances: {}\n", gray_title(gray.name), gray.key,
+                                           percent, gray.instances);
   }
   return {};
 }
@@ -104,12 +104,12 @@ std::vector<std::string> marks_of_change(const contract::RecentChange& change) {
   if (action == AuditAction::config_rollback) marks.push_back(translated("rollback"));
   if (action == AuditAction::config_import) marks.push_back(translated("import"));
   if (action == AuditAction::config_restore) marks.push_back(translated("restore from a backup"));
-  if (action == AuditAction::gray_promote) marks.push_back(translated("gray release {} promoted", change.gray));
-  if (action == AuditAction::gray_abandon) marks.push_back(translated("gray release {} abandoned", change.gray));
+  if (action == AuditAction::gray_promote) marks.push_back(translated("{} promoted", gray_title(change.gray)));
+  if (action == AuditAction::gray_abandon) marks.push_back(translated("{} abandoned", gray_title(change.gray)));
   if (change.gray_percent == "0") {
-    marks.push_back(translated("gray release {} for selected instances", change.gray));
+    marks.push_back(translated("{} for selected instances", gray_title(change.gray)));
   } else if (!change.gray_percent.empty()) {
-    marks.push_back(translated("gray release {} for {}%", change.gray, change.gray_percent));
+    marks.push_back(translated("{} for {}%", gray_title(change.gray), change.gray_percent));
   }
   if (change.change_request != 0) marks.push_back(translated("change request {}", change.change_request));
   if (const auto& instances = change.instances) {
@@ -124,8 +124,13 @@ std::vector<std::string> marks_of_change(const contract::RecentChange& change) {
 std::string change_failure_text(const contract::RecentChange& change) {
   const contract::ChangeFailure& failure = *change.failure;
   const std::string reason = printable(failure.reason);
-  if (change.action == AuditAction::gray_abandon) return "  " + translated("ABANDONED automatically: {}\n", reason);
-  if (change.action == AuditAction::gray_change) return "  " + translated("PAUSED automatically: {}\n", reason);
+  // Their reasons can quote a value, so the history does not have them.
+  const std::string reports =
+      "  " + translated("to see what instances report: config-center instances {}\n", failure.key);
+  if (change.action == AuditAction::gray_abandon)
+    return "  " + translated("ABANDONED automatically: {}\n", reason) + reports;
+  if (change.action == AuditAction::gray_change)
+    return "  " + translated("PAUSED automatically: {}\n", reason) + reports;
   std::string text = "  " + translated("FAILED: {}: {}\n", failure.key, reason);
   if (failure.inconclusive) {
     text += "  " + translated(
@@ -133,7 +138,7 @@ std::string change_failure_text(const contract::RecentChange& change) {
                        "that read a shared config\n");
   }
   if (failure.changed_since) return text + "  " + translated("the config has changed since\n");
-  return text + "  " + translated("to roll it back: config-center rollback --revision {}\n", change.revision);
+  return text + reports + "  " + translated("to roll it back: config-center rollback --revision {}\n", change.revision);
 }
 
 std::string recent_change_text(const contract::RecentChange& change) {
