@@ -199,6 +199,23 @@ def test_gray_release_wakes_only_its_instance(node, admin, app, program, publish
     assert program.ask(after=gray["cursor"], wait="1m")["values"] == {"a": 1}
 
 
+def test_remembered_list_of_configs_follows_changes_and_is_right_for_each_instance(node, admin, app, program, publish):
+    def values_of_both():
+        return [each.ask()["values"] for each in (program, other)]
+
+    other = Program(node, admin, app, "shop-2")
+    publish("a.yaml", "a: 1\n")
+    assert values_of_both() == [{"a": 1}] * 2
+    publish("b.yaml", "b: 1\n")
+    assert values_of_both() == [{"a": 1, "b": 1}] * 2
+    gray = {"content": "b: 2\n", "members": ["shop-1"]}
+    admin.put(f"/v1/gray/dev/{app}/default/b.yaml", gray, query={"gray": "one"}, expect=201)
+    assert values_of_both() == [{"a": 1, "b": 2}, {"a": 1, "b": 1}]
+    assert program.ask()["revision"] > other.ask()["revision"]
+    admin.delete(config(f"dev/{app}/default/a.yaml"), expect=200)
+    assert values_of_both() == [{"b": 2}, {"b": 1}]
+
+
 def test_secret_is_for_programs_and_not_for_caches(make_user, app, program, publish):
     publish("db.yaml", "password: swordfish\n", secret="true")
     path = f"/v1/merged/dev/{app}/default"

@@ -69,6 +69,7 @@ class AuditWriter;
 class BackupList;
 class LoginQueue;
 class RecentMetrics;
+struct ApplicationConfigs;
 struct Listing;
 struct SelectedSources;
 
@@ -170,6 +171,7 @@ struct Context : ServiceSettings, SharedParts {
   AnswerCache::Reader& answer_reader = answer_cache.add_reader();
   SelectionCache<SelectedSources> selected_sources{};
   SelectionCache<Listing> listings{};
+  SelectionCache<ApplicationConfigs> application_configs{};
   // Reads of existing configs by environment; notifications of watchers are not counted.
   std::unique_ptr<CounterMap> reads = std::make_unique<CounterMap>();
   RecentReads recent_reads{};

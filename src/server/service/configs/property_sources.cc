@@ -12,6 +12,7 @@
 #include <fmt/compile.h>
 #include <fmt/format.h>
 
+#include "base/check.h"
 #include "base/text/text.h"
 #include "documents/keys/env_keys.h"
 #include "documents/keys/nested_keys.h"
@@ -25,6 +26,13 @@
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
+
+// What is the same for all instances of an application in one cluster.
+struct ApplicationConfigs {
+  OwnConfigs without_gray;
+  std::vector<std::string> with_gray;  // keys: what an instance gets of these depends on the instance
+};
+
 namespace {
 
 constexpr std::size_t kMaxNames = 100;         // maximum number of applications, profiles and configs in one request
@@ -266,6 +274,44 @@ std::size_t bytes_kept_by(const SelectedSources& selected) {
          (selected.configs.size() + selected.by_caller.size()) * kResponseBytesPerItem;
 }
 
+void add_own_config(OwnConfigs& own, const view::PackedRelease& config, const InstanceIdentity& instance,
+                    bool has_keys) {
+  constexpr std::size_t kMaxOwnNames = 4 * kMaxNames;  // with the variants of profiles and clusters
+  own.changed = std::max(own.changed, view::revision_for(config, instance));
+  if (!has_keys) return;
+  own.is_complete = own.is_complete && own.names.size() < kMaxOwnNames;
+  if (own.names.size() < kMaxOwnNames) own.names.emplace_back(parts_of(config.key()).name);
+}
+
+// Lists the folders once after each change, since all instances of an application ask. `prefix`: "prod/shop/".
+std::shared_ptr<const ApplicationConfigs> find_application_configs(Context& context, const Call& call,
+                                                                   const std::string& prefix,
+                                                                   std::string_view cluster) {
+  constexpr std::size_t kMaxInFolder = 2000;  // with deleted configs: about 0.1 ms
+  AnswerKey name(prefix);
+  name.add(cluster);
+  const std::uint64_t changes = context.view.changes_below(prefix);
+  if (auto known = context.application_configs.find(name.name(), changes)) return known;
+
+  auto found = std::make_shared<ApplicationConfigs>();
+  std::size_t bytes = 0;
+  for (const std::string& each : clusters_to_search(std::array{cluster})) {
+    const auto listed = context.view.list(prefix + each + '/', "", kMaxInFolder, view::Tombstones::include);
+    if (listed.size() == kMaxInFolder) found->without_gray.is_complete = false;
+    for (const view::PackedPtr& config : listed) {
+      const bool has_keys = !config->deleted() && has_flat_keys(config->format());
+      if (config->gray() != nullptr) {
+        found->with_gray.emplace_back(config->key());
+      } else {
+        add_own_config(found->without_gray, *config, call.instance, has_keys);
+      }
+      if (has_keys || config->gray() != nullptr) bytes += sizeof(std::string) + config->key().size();
+    }
+  }
+  context.application_configs.put(name.name(), changes, found, bytes, call.owner());
+  return found;
+}
+
 }  // namespace
 
 std::string_view readable_shared_application(const Context& context, const Call& call, std::string_view environment) {
@@ -277,24 +323,17 @@ std::uint64_t changes_of_sources(const Context& context, const Call& call, const
   return changes_of_sources(context.view, request, readable_shared_application(context, call, request.environment));
 }
 
-OwnConfigs own_configs(const Context& context, const Call& call, const SourcesRequest& request) {
-  constexpr std::size_t kMaxInFolder = 2000;           // in a folder, with deleted configs: about 0.1 ms
-  constexpr std::size_t kMaxOwnNames = 4 * kMaxNames;  // with the variants of profiles and clusters
-  OwnConfigs own;
+OwnConfigs own_configs(Context& context, const Call& call, const SourcesRequest& request) {
   const std::string& application = request.applications.back();
   if (request.profiles.size() > kMaxNames || !call.caller->may(Permission::read, request.environment, application))
-    return own;
-  for (const std::string& cluster : clusters_to_search(std::array<std::string_view, 1>{request.cluster})) {
-    const std::string folder = fmt::format("{}/{}/{}/", request.environment, application, cluster);
-    const auto listed = context.view.list(folder, "", kMaxInFolder, view::Tombstones::include);
-    own.is_complete = own.is_complete && listed.size() < kMaxInFolder;
-    for (const view::PackedPtr& config : listed) {
-      own.changed = std::max(own.changed, view::revision_for(*config, call.instance));
-      const bool has_keys = config->gray() != nullptr ? find_source_release(context, call, config->key()) != nullptr
-                                                      : !config->deleted() && has_flat_keys(config->format());
-      own.is_complete = own.is_complete && own.names.size() < kMaxOwnNames;
-      if (has_keys && own.names.size() < kMaxOwnNames) own.names.emplace_back(config->key().substr(folder.size()));
-    }
+    return {};
+  const auto configs = find_application_configs(
+      context, call, fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application), request.cluster);
+  OwnConfigs own = configs->without_gray;
+  for (const std::string& key : configs->with_gray) {
+    const view::PackedRelease* const config = context.view.look_up(key);
+    CHECK(config != nullptr);
+    add_own_config(own, *config, call.instance, find_source_release(context, call, key) != nullptr);
   }
   return own;
 }
@@ -303,8 +342,8 @@ std::vector<std::string> names_of_all(const OwnConfigs& own, const SourcesReques
   return names_to_merge(own.names, request.profiles == kNoProfile ? std::vector<std::string>() : request.profiles);
 }
 
-std::vector<std::string> choose_configs(const Context& context, const Call& call,
-                                        const std::optional<std::string>& list, SourcesRequest& request) {
+std::vector<std::string> choose_configs(Context& context, const Call& call, const std::optional<std::string>& list,
+                                        SourcesRequest& request) {
   const OwnConfigs own = own_configs(context, call, request);
   if (list) {
     request.configs = source_names_in(*list);

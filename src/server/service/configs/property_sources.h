@@ -43,14 +43,14 @@ struct OwnConfigs {
   bool is_complete = true;         // false: there are too many to list
 };
 // Empty for a request that authorize_sources() refuses for its profiles or for that application.
-OwnConfigs own_configs(const Context& context, const Call& call, const SourcesRequest& request);
+OwnConfigs own_configs(Context& context, const Call& call, const SourcesRequest& request);
 // SourcesRequest::names for all of them.
 std::vector<std::string> names_of_all(const OwnConfigs& own, const SourcesRequest& request);
 
 // Sets the configs of a request from a person's list: stems as for Spring, or whole names. Without a list it keeps
 // `application`, unless the application has only other configs. Returns the names that it leaves out by itself.
-std::vector<std::string> choose_configs(const Context& context, const Call& call,
-                                        const std::optional<std::string>& list, SourcesRequest& request);
+std::vector<std::string> choose_configs(Context& context, const Call& call, const std::optional<std::string>& list,
+                                        SourcesRequest& request);
 
 // One document of a config.
 struct PropertySource {

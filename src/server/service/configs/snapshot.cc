@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::size_t kMaxReleasesOfSnapshot = 400;  // with shared and imported ones; limits the size of a cursor
 
-SourcesRequest sources_with(const contract::SnapshotRequest& wanted, const Context& context, const Call& call,
+SourcesRequest sources_with(const contract::SnapshotRequest& wanted, Context& context, const Call& call,
                             OwnConfigs& own) {
   SourcesRequest request{
       .environment = wanted.environment, .applications = {wanted.application}, .cluster = wanted.cluster};
@@ -91,7 +91,7 @@ std::optional<SnapshotCursor> known_cursor(const Context& context, std::string_v
   return SnapshotCursor{*revision, std::string(text.substr(first + 1, second - first - 1)), context.timeline};
 }
 
-SourcesRequest sources_of_snapshot(const Context& context, const Call& call, const contract::SnapshotRequest& wanted) {
+SourcesRequest sources_of_snapshot(Context& context, const Call& call, const contract::SnapshotRequest& wanted) {
   OwnConfigs own;
   return sources_with(wanted, context, call, own);
 }

@@ -33,7 +33,7 @@ struct Snapshot {
 };
 
 // For is_slow_to_select().
-SourcesRequest sources_of_snapshot(const Context& context, const Call& call, const contract::SnapshotRequest& wanted);
+SourcesRequest sources_of_snapshot(Context& context, const Call& call, const contract::SnapshotRequest& wanted);
 // Requires the permission to read the application. not_found if it has no config with keys, or lacks a named one.
 Task<Result<Snapshot>> take_snapshot(Context& context, const Call& call, const contract::SnapshotRequest& wanted);
 // The response, as JSON. Can take long.
