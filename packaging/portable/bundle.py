@@ -12,7 +12,7 @@ import subprocess
 import sys
 import tempfile
 
-# Debian's libarchive, libcurl and libpq need these for features that the program does not use. Each is replaced by a
+# Debian's libarchive, libcurl, libpq and GnuTLS need these for features that the program does not use. Each gets a
 # stand-in whose functions all return this value, which these callers take for a failure. Another caller may take it for
 # success, so the program itself must call none of them.
 LEFT_OUT = {
@@ -22,6 +22,7 @@ LEFT_OUT = {
     "libpsl": 0,  # cookies
     "libidn2": 1,  # host names that are not ASCII; an error code
     "libgssapi_krb5": 16 << 16,  # Kerberos; GSS_S_UNAVAILABLE
+    "libp11": 0,  # keys and certificates on PKCS #11 devices; no module is found
 }
 SYSROOT = os.environ.get("SYSROOT", "")
 COMPILER = os.environ.get("TARGET_CC", "clang-19").split()

@@ -258,14 +258,15 @@ def test_certificate_for_another_name_is_refused(make_node, tmp_path):
 
 
 @pytest.mark.release
-def test_portable_package_refuses_a_wrong_password(slapd, make_node, tmp_path):
+def test_portable_package_refuses_a_wrong_password_and_an_untrusted_certificate(slapd, make_node, tmp_path):
     """It replaces some libraries with stand-ins that return 0, which for libldap means success."""
     subprocess.run([ROOT / "script/package", "--binary", BINARY, "--output", tmp_path / "packages"], check=True)
     [archive] = (tmp_path / "packages").glob("*.tar.gz")
     subprocess.run(["tar", "-xzf", archive, "-C", tmp_path], check=True)
     [program] = tmp_path.glob("config-center-*/bin/config-center")
     slapd.add_person("anna")
-    node = make_node(slapd, wrapper=["sh", "-c", f'exec {shlex.quote(str(program))} "$2"', "sh"])
+    portable = ["sh", "-c", f'exec {shlex.quote(str(program))} "$2"', "sh"]
+    node = make_node(slapd, wrapper=portable)
     assert (
         f"{program.parent.parent}/lib/config-center/libldap"
         in pathlib.Path(f"/proc/{node.process.pid}/maps").read_text()
@@ -273,3 +274,7 @@ def test_portable_package_refuses_a_wrong_password(slapd, make_node, tmp_path):
     attempt(node, "anna", "wrong", expect=401)
     wait_for_audit(log_in(node), "the password is wrong")
     person(node, "anna")
+
+    node = make_node(slapd, wrapper=portable, ldap_ca_file=Authority(tmp_path / "other").certificate)
+    attempt(node, "anna", password_of("anna"), expect=503)
+    assert first_error(log_in(node)) == ("certificate", "ldap_certificate_untrusted")
