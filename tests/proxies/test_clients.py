@@ -125,8 +125,10 @@ def test_with_the_settings_of_the_page_a_gray_release_ends_while_a_node_is_kille
         shop.nodes.wait_caught_up()
         time.sleep(11)  # nginx tries a failed node again after ten seconds
     show(f"{kind.__name__}: seconds from the kill of a node until the gray release has ended", took)
+    # The clients' own pauses after an error. Traefik passes on the failure of a long poll.
+    pauses = {"agollo": 30, "consul_go": 5} if kind is Traefik else {}
     for times in took.values():
-        assert [name for name, seconds in times.items() if seconds > (35 if name == "agollo" else 5)] == []
+        assert [name for name, seconds in times.items() if seconds > 5 + pauses.get(name, 0)] == []
     assert not [value for client in outside for value, _ in client.values if value.startswith("gray")]
 
 
