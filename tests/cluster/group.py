@@ -241,7 +241,7 @@ class Group:
 
     def ask(self, number, checksum=False):
         """The status of the cluster from this node; None if it does not answer."""
-        client = self.client(number, timeout=5)
+        client = self.client(number, timeout=60 if checksum else 5)  # a checksum reads the whole state
         try:
             answer = client.get("/v1/cluster", query={"checksum": "true"} if checksum else {})
             return answer.json() if answer.status == 200 else None
