@@ -13,10 +13,10 @@
 #include "cli/address.h"
 #include "cli/clients/known_instances.h"
 #include "cli/commands.h"
+#include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
-#include "model/rollout.h"
 
 namespace cc::cli {
 namespace {
@@ -35,10 +35,6 @@ Result<contract::InstanceFilter> key_or_prefix(const std::string& where) {
   while (prefix.ends_with('/'))
     prefix.pop_back();
   return prefix.empty() ? contract::InstanceFilter() : contract::InstanceFilter{.prefix = prefix + "/"};
-}
-
-std::string gray_title(const std::string& name) {
-  return start_of_rollout(name) ? name : translated("gray release {}", name);
 }
 
 std::string states_text(const StateCounts& states) {

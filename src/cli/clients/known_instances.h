@@ -13,9 +13,6 @@ namespace cc::cli {
 // The parameter ?key= for a complete key, or ?prefix= for a part of one, or for "".
 Result<contract::InstanceFilter> key_or_prefix(const std::string& where);
 
-// "gray release canary", or "rollout-42", whose name already says what it is.
-std::string gray_title(const std::string& name);
-
 // "8 running, 1 lost"; without the states that no instance has.
 std::string states_text(const StateCounts& states);
 

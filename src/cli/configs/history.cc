@@ -5,11 +5,11 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/clients/known_instances.h"
 #include "cli/commands.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/recent_changes.h"
 #include "cli/configs/time_option.h"
+#include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"

@@ -10,6 +10,7 @@
 #include "cli/clients/known_instances.h"
 #include "cli/configs/compare.h"
 #include "cli/configs/key_summary_text.h"
+#include "cli/releases/gray_title.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/translated.h"
 #include "cli/typed_names.h"
