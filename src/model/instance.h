@@ -76,6 +76,7 @@ struct Instance {
   // program that ends at each start also reads, so a read without such a name is none.
   Wall alive{};
   Wall fresh_read{};  // its last read without such a name
+  Wall last_break{};  // when it, or a proxy, last broke off a wait
   // When it has started again: a wait broke off, and the next request was a fresh read. The last few, oldest first.
   std::vector<Wall> restarts{};
   std::chrono::milliseconds pause{};  // the longest usual time between two of its waits

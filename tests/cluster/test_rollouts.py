@@ -1,5 +1,6 @@
 """Gray releases with steps, for simulated fleets behind HAProxy, while nodes restart and leaders change."""
 
+import asyncio
 import contextlib
 
 import pytest
@@ -7,7 +8,7 @@ import pytest
 from accounts import make_key
 from client import Client
 from fleet import Ends, Fleet, content, in_background
-from fleet_clients import WAITING, Agollo, LongPoll
+from fleet_clients import WAITING, Agollo, EventStream, LongPoll
 from load_balancer import LoadBalancer
 from node import free_port
 from steps import Steps
@@ -93,6 +94,28 @@ def test_harmless_content_is_published_through_restarts_and_a_deployment(make_sh
     steps.expect("published", shop.fleet)
     deployment.result()
     shop.fleet.wait_all_have("new")
+
+
+def test_read_that_the_load_balancer_interrupts_is_no_crash(make_shop):
+    """Otherwise one deployment would be the second end of that instance, and the content would be abandoned."""
+
+    class Interrupted(EventStream):
+        async def read(self):
+            if self.process.has_waited and not interrupted:
+                interrupted.append(self.process)
+                await asyncio.to_thread(shop.balancer.kill)
+                await asyncio.to_thread(shop.balancer.start)
+            await super().read()
+
+    interrupted = []
+    shop = make_shop(1, [Interrupted, *[LongPoll] * 9])
+    shop.fleet.start(9)
+    steps = Steps(shop.admin, KEY, "new", "1h")
+    shop.wait_got("new")
+    [member] = interrupted
+    in_background(shop.fleet.stop(member)).result()
+    shop.fleet.wait_for(lambda: len(shop.fleet.got("new")) > 1 or steps.outcome(), "the loss is noticed")
+    assert steps.outcome() is None, steps.reason
 
 
 def test_steps_for_a_label_that_no_instance_has_end_in_a_pause(make_shop):

@@ -111,6 +111,7 @@ void CanaryAnalysis::observe(std::span<const Instance> instances, const Round& r
   for (auto& [id, track] : tracks_)
     note_silence(track);
   forget_common_silences();
+  forget_interrupted_reads();
   admit_successors();
   has_trusted_waiter_ = std::ranges::any_of(tracks_ | std::views::values, [](const Track& each) {
     return each.is_witness && each.last.is_waiter && !each.last.is_anonymous;
@@ -222,6 +223,36 @@ void CanaryAnalysis::forget_common_silences() {
       const auto near = times.lower_bound(end.at - kQuiet);
       return end.forgotten < round_.now || (end.is_exposed && near != times.end() && *near <= end.at + kQuiet);
     });
+  }
+}
+
+// If a proxy restarts between a notification and the read that follows it, the nodes see a broken wait and a fresh
+// read, as after a crash. But the proxy also breaks the waits of instances that have got nothing at that moment.
+void CanaryAnalysis::forget_interrupted_reads() {
+  std::set<const Track*> interrupted;
+  for (const Cohort& cohort : cohorts()) {
+    std::vector<const Track*> restarted;
+    std::vector<Wall> other_breaks;
+    for (const Track* const track : cohort.witnesses) {
+      const Instance& each = track->last;
+      if (!each.is_waiter || track->is_lost) continue;
+      if (!has_content(*track) || std::chrono::abs(each.last_break - each.got) > kQuiet) {
+        other_breaks.push_back(each.last_break);
+      } else if (!track->ends.empty()) {
+        const End& end = track->ends.back();
+        if (end.is_exposed && !end.is_loss && end.at >= each.last_break) restarted.push_back(track);
+      }
+    }
+    if (restarted.empty() || other_breaks.empty()) continue;
+    std::ranges::sort(other_breaks);
+    for (const Track* const track : restarted) {
+      const auto together = std::ranges::upper_bound(other_breaks, track->last.last_break + kJitter) -
+                            std::ranges::lower_bound(other_breaks, track->last.last_break - kJitter);
+      if (4 * together >= std::ssize(other_breaks)) interrupted.insert(track);  // there can be several proxies
+    }
+  }
+  for (auto& [id, track] : tracks_) {
+    if (interrupted.contains(&track)) track.ends.pop_back();
   }
 }
 

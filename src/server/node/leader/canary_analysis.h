@@ -125,6 +125,7 @@ class CanaryAnalysis {
   void add_end(Track& track, Wall at, bool is_loss) const;
   void note_outage();
   void forget_common_silences();
+  void forget_interrupted_reads();
   void note_shares();
   void admit_successors();
 

@@ -46,7 +46,7 @@ class CanaryAnalysisTest : public testing::Test {
   }
   void end(std::size_t i) {
     fleet_.at(i).is_waiting = false;
-    fleet_.at(i).alive = now_;
+    fleet_.at(i).alive = fleet_.at(i).last_break = now_;
   }
   void restart(std::size_t i) {
     fleet_.at(i).restarts.push_back(fleet_.at(i).fresh_read = now_);
@@ -66,6 +66,20 @@ class CanaryAnalysisTest : public testing::Test {
     pass(milliseconds(500));
     end(i);
     pass(kPause + milliseconds(500));
+  }
+  // The first `notified` instances get the content. Before they read it, the waits of the first `broken` break off.
+  void give_and_break(std::size_t notified, std::size_t broken) {
+    pass(seconds(1));
+    for (std::size_t i = 0; i < broken; ++i) {
+      if (i < notified) give(i);
+      end(i);
+    }
+    pass(seconds(1));
+    for (std::size_t i = 0; i < broken; ++i) {
+      if (i < notified) restart(i);
+      fleet_.at(i).is_waiting = true;
+    }
+    pass(seconds(1));
   }
   static GrayMatcher rule_of(std::vector<std::string> members) { return {{.members = std::move(members)}, "key"}; }
 
@@ -172,6 +186,50 @@ TEST_F(CanaryAnalysisTest, RepeatedEndsOfOneInstanceAreHarm) {
   pass(milliseconds(250));
   ASSERT_TRUE(harm_);
   EXPECT_THAT(harm_->summary, HasSubstr("shop-0 ended again and again"));
+}
+
+TEST_F(CanaryAnalysisTest, AReadThatAProxyInterruptedAndThenADeploymentAreNoLoop) {
+  add(10);
+  give_and_break(1, 10);
+  end(0);
+  pass(std::chrono::minutes(2));
+  EXPECT_FALSE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, OneOfTwoProxiesMayInterruptTheReadsOfAWholeStep) {
+  add(200);
+  give_and_break(20, 100);
+  EXPECT_FALSE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, AFewBrokenWaitsExcuseNoRestarts) {
+  add(200);
+  give_and_break(20, 40);
+  EXPECT_TRUE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, BrokenWaitsOfAnotherCredentialExcuseNoRestart) {
+  add(1);
+  add(20, "key:liar");
+  add(2);
+  give_and_break(1, 21);
+  end(0);
+  pass(kPause + seconds(1));
+  EXPECT_TRUE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, FindsALoopAlthoughAllWaitsBreakOffAgainAndAgain) {
+  add(10);
+  give_and_break(1, 10);
+  for (int round = 0; round < 2; ++round) {
+    pass(seconds(1));
+    for (Instance& each : fleet_)
+      each.last_break = now_;
+    pass(seconds(1));
+    restart(0);
+  }
+  pass(seconds(1));
+  EXPECT_TRUE(harm_);
 }
 
 TEST_F(CanaryAnalysisTest, DoesNotBlameTheContentForALoopThatBeganBeforeIt) {

@@ -305,6 +305,9 @@ std::optional<MergedInstance> merge_records(std::span<const InstanceRecord> reco
   instance.is_waiter = waits.waiter_since != Wall{};
   instance.is_waiting = waits.open_waits != 0;
   instance.alive = waits.alive;
+  for (const InstanceRecord::Period& each : waits.periods) {
+    if (each.broke) instance.last_break = std::max(instance.last_break, each.end);
+  }
   instance.pause = usual_pause(instance.protocol, waits.pauses_after_break && last_wait != nullptr && last_wait->broke);
   const Wall silent_since = std::max(waits.alive, waits.waiter_since);
   bool is_silent = instance.is_waiter && !instance.is_waiting && scope.now - silent_since > instance.pause;

@@ -188,6 +188,16 @@ TEST_F(InstanceAtThreeNodes, DoesNotRestartIfItReadsAfterEachAnswer) {
   }
 }
 
+TEST_F(InstanceAtThreeNodes, RemembersItsLastBreakWhileItWaitsAgain) {
+  wait(0);
+  EXPECT_EQ(merged().last_break, Wall{});
+  wait_and_end(1);
+  wait_and_end(0);
+  const Wall broke = now;
+  const Wait open = wait(0);
+  EXPECT_EQ(merged().last_break, broke);
+}
+
 TEST_F(InstanceAtThreeNodes, DoesNotRestartIfItReadsAllTheTime) {
   {
     Wait open = wait(0);
