@@ -180,7 +180,7 @@ std::string unknown_option_message(const CLI::App& command, const std::string& w
 
 // Rewords the errors of CLI11, which are cryptic and only in English.
 std::string message_of(const CLI::App& command, const CLI::ParseError& error) {
-  const std::string text = error.what(), kind = error.get_name();
+  std::string text = error.what(), kind = error.get_name();
   const auto around = [&](std::string_view middle, auto make) {
     const std::size_t at = text.find(middle);
     return at == std::string::npos ? text : make(text.substr(0, at), text.substr(at + middle.size()));

@@ -248,8 +248,8 @@ void add_notify(CLI::App& root, Session& session) {
       "config-center notify add builds --application shop --address https://ci.example.com/hooks/config",
       "config-center notify add shop-slack --application shop --form slack --address-file slack-url",
       "config-center notify add prod-teams --environment prod --form teams --address-file teams-url",
-      "config-center notify add shop-ding --application shop --form dingtalk --address-file url --secret-file secret "
-      "--language zh",
+      ("config-center notify add shop-ding --application shop --form dingtalk --address-file url --secret-file secret "
+       "--language zh"),
       "config-center notify add shop-wecom --application shop --form wecom --address-file url --language zh",
       "config-center notify add shop-feishu --application shop --form feishu --address-file url --language zh",
       "config-center notify add ops --environment prod --form email --address ops@example.com,lead@example.com",

@@ -108,6 +108,7 @@ Result<> change_team_by_all(Session& session, const contract::Operation<Request,
 Result<> change_team_members(Session& session, const TeamOptions& options, bool removes) {
   std::vector<contract::TeamMemberRequest> requests;
   std::vector<std::string> names = options.users;
+  requests.reserve(options.users.size() + options.groups.size());
   for (const std::string& user : options.users)
     requests.push_back({.team = {options.name}, .user = user, .admin = options.admin});
   for (const std::string& group : options.groups) {

@@ -13,6 +13,7 @@ Result<std::vector<Item>> items_matching(Session& session, const contract::Opera
   const std::string environment = pattern.substr(0, pattern.find('/'));
   if (is_pattern(environment))
     return wrong_usage(translated("{}: the pattern must contain the name of one environment", pattern));
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): the JSON is not needed
   TRY(std::vector<Item> items, session.list(list, {.where = {.environment = environment}}));
   std::erase_if(items,
                 [&](const Item& each) { return ::fnmatch(pattern.c_str(), each.key.c_str(), FNM_PATHNAME) != 0; });

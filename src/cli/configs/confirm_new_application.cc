@@ -33,7 +33,7 @@ Result<std::optional<NewPlace>> new_place(Session& session, const ConfigKey& key
   TRY(const auto known, session.find(contract::kReadApplication, {key.application}));
   if (!known) {
     TRYV(session.call(contract::kReadEnvironment, {key.environment}));  // must exist
-    TRY(const std::vector<Application> applications, session.list(contract::kListApplications));
+    TRY(const auto applications, session.list(contract::kListApplications));
     if (ApplicationNames(session).is_shared(key.application)) {
       return NewPlace{
           translated("this creates the shared application \"{}\", which every application can read", key.application),
@@ -44,7 +44,7 @@ Result<std::optional<NewPlace>> new_place(Session& session, const ConfigKey& key
                     near_in(applications, key.application)};
   }
   if (key.cluster.empty()) return std::nullopt;
-  TRY(const std::vector<Cluster> all, session.list(contract::kListClusters, {key.environment, key.application}));
+  TRY(const auto all, session.list(contract::kListClusters, {key.environment, key.application}));
   if (all.empty() || std::ranges::find(all, key.cluster, &Cluster::name) != all.end()) return std::nullopt;
   return NewPlace{translated("the cluster \"{}\" of {} is new", key.cluster, key.application),
                   translated("use the new cluster \"{}\" of {}", key.cluster, key.application),

@@ -184,6 +184,7 @@ Result<> check_names_in(Session& session, const RecentChangesQuery& query) {
 std::string config_summary_text(const contract::ConfigSummary& config) {
   using contract::Difference;
   std::vector<std::string> lines;
+  lines.reserve(config.keys.size());
   for (const contract::ComparedKey& key : config.keys)
     lines.push_back(
         key_change_text({.key = compared_key_text(key), .before = key.left, .after = key.right, .configs = 1}));

@@ -138,7 +138,7 @@ Result<> await_rollout(Session& session, RolloutStatus& rollout) {
       continue;
     }
     answered = mono_now();
-    rollout = *now;
+    rollout = *now;  // NOLINT(cppcoreguidelines-slicing): the JSON is not needed
     if (rollout.phase == RolloutStatus::Phase::published) return {};
     if (rollout.phase != RolloutStatus::Phase::rolling_out) {
       TRYV(session.print(boost::json::object{{"rollout", now->json}}, [] { return std::string(); }));

@@ -22,7 +22,7 @@ constexpr bool is_continuation(char c) {
 // single quotes alike. These cannot contain a single quote, and old versions of systemd remove backslashes there.
 std::string quoted_value(std::string_view value) {
   constexpr std::string_view kSpecial = "\"\\$`";
-  if (value.find_first_of(kSpecial) != value.npos && value.find_first_of("'\\") == value.npos) {
+  if (value.find_first_of(kSpecial) != std::string_view::npos && value.find_first_of("'\\") == std::string_view::npos) {
     return fmt::format("'{}'", value);
   }
   std::string out = "\"";

@@ -112,7 +112,7 @@ Result<ManifestEntry> read_manifest_entry(const json::value& value) {
 }
 
 std::string write_listed(const ManifestEntry& config) {
-  const std::string format = json_text(to_string(config.format));
+  std::string format = json_text(to_string(config.format));
   if (config == ManifestEntry{.format = config.format}) return format;
   const auto if_set = [](std::string_view name, const std::string& text) {
     return text.empty() ? "" : fmt::format(R"(, "{}": {})", name, json_text(text));

@@ -97,6 +97,7 @@ std::vector<TopSection> top_sections(Format format, std::string_view content) {
     if (!begun->empty() && *begun != sections.back().name)
       sections.push_back({.name = *begun, .text = content.substr(begin, 0)});
     TopSection& last = sections.back();
+    // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the end is given
     last.text = {last.text.data(), content.data() + end};
   }
   return sections;

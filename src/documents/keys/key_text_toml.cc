@@ -66,7 +66,7 @@ std::string toml_name(const OutlinedText& text, const KeyText& key) {
 std::string toml_path(const OutlinedText& text, const KeyText& key) {
   std::string path;
   for (std::size_t at = key.parent; at != KeyText::kNone; at = text.keys[at].parent)
-    path = toml_name(text, text.keys[at]) + (path.empty() ? "" : "." + path);
+    path.insert(0, toml_name(text, text.keys[at]) + (path.empty() ? "" : "."));
   return path;
 }
 

@@ -178,6 +178,7 @@ class FlagdLint {
 
   // The evaluator if `node` is {"$ref": its name}, otherwise `node`. flagd replaces references anywhere in a document.
   const TreeNode& resolved(const TreeNode& node) {
+    // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): always a node of the document
     if (operator_of(node) != "$ref") return node;
     const TreeNode& name = *node.items[0].second;
     spend(name);

@@ -181,7 +181,7 @@ class PropertiesLinter {
   void remember_item(std::uint64_t list, std::string_view index, std::size_t start) {
     std::uint32_t number = 0;
     const char* const end = index.data() + index.size();
-    const auto [last, error] = std::from_chars(index.data(), end, number);
+    const auto [last, error] = std::from_chars(index.data(), index.data() + index.size(), number);
     if (error != std::errc() || last == end || *last != ']') return;
     items_.push_back({list, number, start});
     if (reads_tree_) lists_.push_back(list);

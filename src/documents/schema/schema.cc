@@ -54,6 +54,7 @@ std::vector<lint::Problem> problems_of_violations(std::vector<Violation> violati
                                                   std::string_view content, bool quotes_values) {
   std::vector<lint::Problem> problems;
   const std::size_t mark = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
+  problems.reserve(violations.size());
   for (Violation& violation : violations) {
     problems.push_back(
         {.severity = lint::Severity::error,

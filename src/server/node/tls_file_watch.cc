@@ -15,7 +15,8 @@ TlsFileWatch::Due TlsFileWatch::check() {
   const std::string before = std::exchange(seen_, fingerprint());
   if (seen_ != before) return Due::nothing;
   if (std::exchange(reported_, seen_) != seen_) return Due::reload;
-  return until_retry_ > 0 && --until_retry_ == 0 ? Due::retry : Due::nothing;
+  if (until_retry_ <= 0) return Due::nothing;
+  return --until_retry_ == 0 ? Due::retry : Due::nothing;
 }
 
 void TlsFileWatch::loaded(bool accepted) {

@@ -33,8 +33,10 @@
 #include "store/state/sqlite/release_reader.h"
 
 namespace cc::log {
+// NOLINTBEGIN(bugprone-forward-declaration-namespace): protoc generates them
 class Command;
 class Outcome;
+// NOLINTEND(bugprone-forward-declaration-namespace)
 }  // namespace cc::log
 
 namespace cc::state {

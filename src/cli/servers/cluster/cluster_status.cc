@@ -94,6 +94,7 @@ std::string status_text(const contract::NodeStatus& node) {
 Result<> cluster_status(Session& session, bool checksum) {
   TRY(const auto node, session.call(contract::kReadCluster, {checksum}));
   std::vector<std::string> unknown;
+  unknown.reserve(node.missing_nodes.size());
   for (const NodeId& each : node.missing_nodes)
     unknown.push_back(each.text());
   if (!unknown.empty())
@@ -131,6 +132,7 @@ bool is_out_of_reach(const Error& error) {
 Result<std::vector<Sum>> comparable_sums(Session& session, const std::vector<std::string>& servers) {
   const auto give_up = std::chrono::steady_clock::now() + kSameEntryTimeout;
   std::vector<Sum> sums;
+  sums.reserve(servers.size());
   for (const std::string& server : servers)
     sums.push_back({.server = server});
   for (;;) {

@@ -53,6 +53,7 @@ Result<> routes(Session& session, Routing options) {
   for (const std::string& receiver : receivers) {
     TRY(const auto ways, deploy::receiver_types(settings, receiver));
     std::vector<std::string> names;
+    names.reserve(ways.size());
     for (const auto& [way, count] : ways)
       names.push_back(way);
     boost::json::array by(names.begin(), names.end());

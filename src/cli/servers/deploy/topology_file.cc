@@ -5,6 +5,7 @@
 #include <map>
 
 #include <CLI/CLI.hpp>
+#include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "cli/session.h"
@@ -35,7 +36,7 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
     if (const auto setting = std::ranges::find(all, name, &node::Setting::name); setting != all.end()) {
       node::Settings unused{};
       if (auto valid = setting->set(unused, value); !valid)
-        return wrong_usage(std::move(valid).error().with_context(file + ": " + name));
+        return wrong_usage(std::move(valid).error().with_context(fmt::format("{}: {}", file, name)));
     }
     if (std::ranges::find(known, name) != known.end()) continue;
     const std::string_view near = closest_match(name, known);

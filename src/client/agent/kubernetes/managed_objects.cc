@@ -74,7 +74,7 @@ void ManagedObjects::read_all(KubernetesApi& api) {
     each.problem = each.managed.has_content() ? each.managed.read(api) : Result<>();
   for (auto& [name, workload] : workloads_) {
     auto live = api.get(name);
-    workload.live = live ? *std::move(live) : json::value();
+    workload.live = live ? std::move(*live) : json::value();
     workload.problem = {};
     if (!live && live.error().code != Code::not_found) workload.problem = fail(std::move(live).error());
     if (member_at(workload.live, {"spec", "workloadRef"}) != nullptr)

@@ -16,7 +16,7 @@ std::optional<ProxyHeader> ProxyHeaderReader::read(int socket, bool trusted) {
   }
   const std::size_t before = taken_.size();
   taken_.append(buffer.data(), static_cast<std::size_t>(got));
-  const ProxyHeader header = parse_proxy_header(taken_);
+  ProxyHeader header = parse_proxy_header(taken_);
   const std::size_t end = !trusted                                    ? before
                           : header.kind == ProxyHeader::Kind::whole   ? header.size
                           : header.kind == ProxyHeader::Kind::partial ? taken_.size()

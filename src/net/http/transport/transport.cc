@@ -18,7 +18,6 @@ namespace cc::http {
 namespace {
 
 constexpr std::size_t kOneRecord = 16u << 10;
-constexpr char kHandshakeRecord = 0x16;  // first byte of a TLS connection
 
 bool would_block() {
   return errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR;
@@ -61,7 +60,7 @@ Transport::Progress Transport::look_at_first_byte() {
   if (got < 0 && would_block()) return {Status::want_read, 0};
   if (got <= 0) return {Status::closed, 0};
   const TlsContext::Impl& tls = std::exchange(tls_, nullptr)->impl();
-  if (first == kHandshakeRecord || first < 'A' || first > 'Z') return {};
+  if (first < 'A' || first > 'Z') return {};  // no method of HTTP; TLS begins with 0x16
   boost::system::error_code gone;
   const auto client = socket_.remote_endpoint(gone);
   needs_tls_ = gone || !tls.allows_plain_http(client.address());

@@ -73,7 +73,7 @@ Balancing balancing_of(const Topology& topology, const Host& host) {
 // Prometheus authenticates with the certificate of its host. Without TLS the metrics need no authentication.
 std::string statistics_bind(const Topology& topology, const Host& host) {
   const LoadBalancer& balancer = *topology.load_balancer;
-  const std::string port = everywhere(balancer.stats_port, host, balancer);
+  std::string port = everywhere(balancer.stats_port, host, balancer);
   if (!topology.security.tls.enabled) return port;
   return fmt::format("{} ssl crt {} ca-file {} verify optional", port, kOwnCertificate, kInstalledCaFile);
 }

@@ -110,10 +110,10 @@ bool is_same_from_here(const ExternalServer& server) {
 
 CheckResult login_from_here(const Hosts& hosts, const Host& host, const ExternalServer& server, const LocalFiles& local,
                             const Path& program) {
-  const CheckResult later{.host = host.name,
-                          .check = login_name(server),
-                          .verdict = Verdict::not_tested,
-                          .message = errors::FoundNotTestableFromHere{}};
+  CheckResult later{.host = host.name,
+                    .check = login_name(server),
+                    .verdict = Verdict::not_tested,
+                    .message = errors::FoundNotTestableFromHere{}};
   if (!is_same_from_here(server)) return later;
   const auto here = hosts.connect({.name = "this machine", .local = true});
   const auto run = [&](const std::string& script) {

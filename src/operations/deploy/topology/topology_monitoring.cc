@@ -43,6 +43,7 @@ std::optional<std::chrono::milliseconds> prometheus_duration(std::string_view te
     const std::size_t end = std::min(text.find_first_of(kDigits, digits), text.size());
     if (text.substr(digits, end - digits) != name) continue;
     std::int64_t count = 0;
+    // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): the end is given
     std::from_chars(text.data(), text.data() + digits, count);
     sum += count * unit;
     text.remove_prefix(end);

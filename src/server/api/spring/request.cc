@@ -55,6 +55,7 @@ std::vector<std::string> file_names(std::string_view file, const std::vector<std
   const std::size_t last = file.find_last_of("./");
   const std::size_t point = last != std::string_view::npos && file[last] == '.' ? last : file.size();
   std::vector<std::string> names;
+  names.reserve(profiles.size());
   for (const std::string& profile : profiles) {
     names.push_back(profile == "default" ? std::string(file)
                                          : fmt::format("{}-{}{}", file.substr(0, point), profile, file.substr(point)));

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "base/text/text.h"
 #include "server/service/authorization.h"
 #include "server/service/change_requests/errors.h"
@@ -74,8 +76,8 @@ Result<> put_emergency(Context& context, const Call& call, log::Command& command
   if (trim(call.emergency).empty()) return fail(errors::EmergencyReasonMissing{});
   TRYV(check_text(context.limits, call.emergency, "reason of the emergency"));
   for (const auto& [environment, application] : places) {
-    TRYV(authorize(context, call, Permission::emergency, AuditAction::config_emergency, environment + "/" + application,
-                   environment, application));
+    TRYV(authorize(context, call, Permission::emergency, AuditAction::config_emergency,
+                   fmt::format("{}/{}", environment, application), environment, application));
   }
   command.set_emergency(call.emergency);
   return {};

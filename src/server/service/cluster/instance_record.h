@@ -84,6 +84,8 @@ std::string position_of(std::string_view key, std::string_view member, std::stri
 inline constexpr char kBeforeApplication = '\t';
 
 struct InstanceRecord {
+  static constexpr std::size_t kMaxPeriods = 4, kMaxFreshReads = 3;
+
   // How much of `who` and `traits` the requests have shown.
   enum class Detail : unsigned char { report, without_labels, whole };
   // A time in which the instance waited at this node, or showed otherwise that it has its content.
@@ -108,9 +110,9 @@ struct InstanceRecord {
   Wall first_seen{}, seen{}, alive{};
   Wall waiter_since{};
   // Oldest first. The first one also covers all that were forgotten, so that a gap between two is always real.
-  boost::container::static_vector<Period, 4> periods{};
-  boost::container::static_vector<Wall, 3> fresh_reads{};  // those between its waits; oldest first
-  std::uint32_t open_waits = 0;                            // if there are any, the last period lasts until now
+  boost::container::static_vector<Period, kMaxPeriods> periods{};
+  boost::container::static_vector<Wall, kMaxFreshReads> fresh_reads{};  // those between its waits; oldest first
+  std::uint32_t open_waits = 0;  // if there are any, the last period lasts until now
 
   std::uint16_t source = 0;  // when merging: the number of its node
   Detail detail = Detail::report;

@@ -66,10 +66,10 @@ class RecordDecoder {
     out.seen = time(in.seen());
     out.alive = time(in.alive());
     out.waiter_since = time(in.waiter_since());
-    for (int i = 0; i + 2 < in.periods_size() && out.periods.size() < out.periods.capacity(); i += 3)
+    for (int i = 0; i + 2 < in.periods_size() && out.periods.size() < InstanceRecord::kMaxPeriods; i += 3)
       out.periods.push_back(
           {.begin = time(in.periods(i)), .end = time(in.periods(i + 1)), .broke = in.periods(i + 2) != 0});
-    for (int i = 0; i < in.fresh_reads_size() && out.fresh_reads.size() < out.fresh_reads.capacity(); ++i)
+    for (int i = 0; i < in.fresh_reads_size() && out.fresh_reads.size() < InstanceRecord::kMaxFreshReads; ++i)
       out.fresh_reads.push_back(time(in.fresh_reads(i)));
     out.open_waits = in.open_waits();
     out.detail = static_cast<InstanceRecord::Detail>(in.detail());

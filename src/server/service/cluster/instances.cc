@@ -43,7 +43,7 @@ void note_sign_of_life(InstanceRecord& record, Wall now) {
     periods.back().end = now;
     return;
   }
-  if (periods.size() == periods.capacity()) {
+  if (periods.size() == InstanceRecord::kMaxPeriods) {
     periods[1].begin = periods[0].begin;
     periods.erase(periods.begin());
   }
@@ -59,7 +59,7 @@ void note_fresh_read(InstanceRecord& record, Wall now) {
   auto& reads = record.fresh_reads;
   if (record.open_waits != 0 || (has_read_since_last_wait(record) && now - reads.back() < std::chrono::seconds(1)))
     return;
-  if (reads.size() == reads.capacity()) reads.erase(reads.begin());
+  if (reads.size() == InstanceRecord::kMaxFreshReads) reads.erase(reads.begin());
   reads.push_back(now);
 }
 

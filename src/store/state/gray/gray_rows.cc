@@ -45,6 +45,7 @@ void forget_history(ApplyContext& context, const std::string& key) {
 
 std::vector<GrayHistory::Entry> entries_of(const std::vector<GrayRelease>& releases) {
   std::vector<GrayHistory::Entry> entries;
+  entries.reserve(releases.size());
   for (const GrayRelease& each : releases)
     entries.push_back({.rule = each.rule, .content = each.content_id});
   return entries;

@@ -1,5 +1,7 @@
 // Queries for environments, applications, clusters and totals.
 
+#include <fmt/format.h>
+
 #include "store/state/apply/environment_rows.h"
 #include "store/state/errors.h"
 #include "store/state/queries/page.h"
@@ -78,7 +80,8 @@ Result<bool> Queries::has_releases(const std::string& application) const {
       return rows.next() ? rows.text(0) : std::string();
     };
     for (std::string key = first_key_from(""); !key.empty();) {
-      const std::string environment(parts_of(key).environment), prefix = environment + '/' + application + '/';
+      const std::string environment(parts_of(key).environment),
+          prefix = fmt::format("{}/{}/", environment, application);
       if (first_key_from(prefix).starts_with(prefix)) return true;
       key = first_key_from(environment + static_cast<char>('/' + 1));
     }

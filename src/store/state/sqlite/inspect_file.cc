@@ -107,7 +107,7 @@ Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop)
       throttle_background_work();
       return true;
     });
-    const StateSummary contents = count(database);
+    StateSummary contents = count(database);
     if (read != contents.releases) {
       return fail(errors::ReleasesWithoutConfig{.count = contents.releases - read, .all = contents.releases});
     }

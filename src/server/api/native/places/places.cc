@@ -20,6 +20,7 @@ Task<Result<Page<EnvironmentNow>>> list_environments(Context& context, const Cal
     shown.items.push_back(contract::environment_at(each, context.clock.wall()));
     for (const state::RulesOfApplications& one : of_teams) {
       if (one.rules.name != each.name) continue;
+      // NOLINTNEXTLINE(cppcoreguidelines-slicing): only its freeze times matter
       const EnvironmentNow now = contract::environment_at(one.rules, context.clock.wall());
       shown.items.back().teams.push_back({.team = one.rules.team,
                                           .applications = one.applications,
@@ -52,12 +53,14 @@ Task<Result<Reply<contract::CopiedEnvironment>>> copy_environment(Context& conte
                                                                   contract::EnvironmentToCopy wanted) {
   call.dry_run = wanted.dry_run;
   CO_TRY(const auto done, co_await service::copy_environment(context, call, std::move(wanted)));
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `repeated` is no part of the body
   co_return Reply<contract::CopiedEnvironment>{done, {.repeated = done.repeated}};
 }
 
 Task<Result<Reply<contract::DeletedApplication>>> delete_application(Context& context, const Call& call,
                                                                      contract::ApplicationToDelete wanted) {
   CO_TRY(const auto done, co_await service::delete_application(context, call, wanted));
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `repeated` is no part of the body
   co_return Reply<contract::DeletedApplication>{done,
                                                 {.repeated = done.repeated, .also_after_dry_run = wanted.with_configs}};
 }
