@@ -6,7 +6,7 @@ import contextlib
 import pytest
 
 from accounts import make_key
-from client import Client
+from client import Client, config
 from fleet import Ends, Fleet, content, in_background
 from fleet_clients import WAITING, Agollo, EventStream, LongPoll
 from load_balancer import LoadBalancer
@@ -96,20 +96,26 @@ def test_harmless_content_is_published_through_restarts_and_a_deployment(make_sh
     shop.fleet.wait_all_have("new")
 
 
-def test_read_that_the_load_balancer_interrupts_is_no_crash(make_shop):
+@pytest.mark.parametrize("lost", ["request", "response"])
+def test_read_that_the_load_balancer_interrupts_is_no_crash(make_shop, lost):
     """Otherwise one deployment would be the second end of that instance, and the content would be abandoned."""
 
     class Interrupted(EventStream):
         async def read(self):
             if self.process.has_waited and not interrupted:
                 interrupted.append(self.process)
+                if lost == "response":
+                    await self.waits.request(config(KEY))
                 await asyncio.to_thread(shop.balancer.kill)
+                await asyncio.sleep(0.5)  # the length of the outage
                 await asyncio.to_thread(shop.balancer.start)
             await super().read()
 
     interrupted = []
-    shop = make_shop(1, [Interrupted, *[LongPoll] * 9])
-    shop.fleet.start(9)
+    shop = make_shop(0, [Interrupted, *[LongPoll] * 9])
+    if lost == "request":
+        shop.restart_nodes()  # they may have forgotten a read now, so they take a notification for one
+    shop.fleet.start(1).start(9)
     steps = Steps(shop.admin, KEY, "new", "1h")
     shop.wait_got("new")
     [member] = interrupted

@@ -236,7 +236,8 @@ void CanaryAnalysis::forget_interrupted_reads() {
     for (const Track* const track : cohort.witnesses) {
       const Instance& each = track->last;
       if (!each.is_waiter || track->is_lost) continue;
-      if (!has_content(*track) || std::chrono::abs(each.last_break - each.got) > kQuiet) {
+      // `got` is the time of the first read that has reached a node, which can be after the break.
+      if (!has_content(*track) || each.last_break < each.got - each.pause || each.last_break > each.got + kQuiet) {
         other_breaks.push_back(each.last_break);
       } else if (!track->ends.empty()) {
         const End& end = track->ends.back();

@@ -196,6 +196,22 @@ TEST_F(CanaryAnalysisTest, AReadThatAProxyInterruptedAndThenADeploymentAreNoLoop
   EXPECT_FALSE(harm_);
 }
 
+TEST_F(CanaryAnalysisTest, AnInterruptedReadMayReachTheNodesSecondsAfterTheNotification) {
+  add(10);
+  give(0);
+  for (std::size_t i = 0; i < 5; ++i)
+    end(i);
+  pass(kPause - seconds(1));
+  for (Instance& each : fleet_)
+    each.is_waiting = true;
+  give(0);
+  restart(0);
+  pass(seconds(1));
+  end(0);
+  pass(std::chrono::minutes(2));
+  EXPECT_FALSE(harm_);
+}
+
 TEST_F(CanaryAnalysisTest, OneOfTwoProxiesMayInterruptTheReadsOfAWholeStep) {
   add(200);
   give_and_break(20, 100);
