@@ -253,10 +253,10 @@ void add_notify(CLI::App& root, Session& session) {
       "config-center notify add shop-wecom --application shop --form wecom --address-file url --language zh",
       "config-center notify add shop-feishu --application shop --form feishu --address-file url --language zh",
       "config-center notify add ops --environment prod --form email --address ops@example.com,lead@example.com",
-      "config-center notify add shop-refresh --environment prod --application shop --form spring-refresh --address "
-      "http://shop:8080",
-      "config-center notify add shop-bus --environment prod --application shop --form spring-bus-refresh --address "
-      "http://shop:8080",
+      ("config-center notify add shop-refresh --environment prod --application shop --form spring-refresh --address "
+       "http://shop:8080"),
+      ("config-center notify add shop-bus --environment prod --application shop --form spring-bus-refresh --address "
+       "http://shop:8080"),
   }));
   on_run(*command, session, [&session, options] { return add_subscription(session, *options); });
 
