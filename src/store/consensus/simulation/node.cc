@@ -78,9 +78,11 @@ void Node::crash() {
   if (!replica_) return;
   if (raft() != nullptr && raft()->snapshot() != 0 && raft()->snapshot() == disk.log.snapshot.index)
     first_entry_ = raft()->first();
-  const Index snapshot = disk.log.snapshot.index;
+  // A snapshot in progress may reach the disk. A copy for a member can have the index of the snapshot before it.
+  const auto snapshot = [this] { return std::pair(disk.log.snapshot.index, disk.reference); };
+  const auto before = snapshot();
   end_process();
-  if (snapshot != disk.log.snapshot.index) first_entry_.reset();
+  if (snapshot() != before) first_entry_.reset();
   // The last applied command would also tell the next process what is committed.
   World& world = cluster_.world;
   if (world.chance(0.3) || !world.rules.keeps_commit_index) disk.state = disk.synced_state;
