@@ -229,6 +229,7 @@ void CanaryAnalysis::forget_common_silences() {
 // If a proxy restarts between a notification and the read that follows it, the nodes see a broken wait and a fresh
 // read, as after a crash. But the proxy also breaks the waits of instances that have got nothing at that moment.
 void CanaryAnalysis::forget_interrupted_reads() {
+  if (std::ranges::all_of(tracks_, [](const auto& each) { return each.second.ends.empty(); })) return;
   std::set<const Track*> interrupted;
   for (const Cohort& cohort : cohorts()) {
     std::vector<const Track*> restarted;
