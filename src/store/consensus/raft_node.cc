@@ -207,7 +207,9 @@ void RaftNode::receive(MemberId from, std::string_view message) {
   heard_[from] = clock_.now();
   require(cc_raft_step(raft_.get(), from, view_of(message)));
   process_ready();
-  if (status_.leader == from) leader_heard_ = heard_[from];
+  // Only messages that restart the election timeout show that the sender still leads: not one of an earlier term, or
+  // its request for a pre-vote. lets_others_campaign() relies on both times beginning together.
+  if (status_.leader == from && status_.election_elapsed == 0) leader_heard_ = heard_[from];
   if (was_empty && !empty())
     log.info("this node joins the cluster", {{"by", owner_.node_of(from).text()}, {"term", term()}});
 }

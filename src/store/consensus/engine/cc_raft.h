@@ -83,6 +83,7 @@ typedef struct {
   uint64_t term, vote, leader;
   uint64_t first, last, written, commit, applied;  // indexes in the log
   uint64_t transferee;                             // leadership is being transferred to this member; 0: none
+  uint64_t election_elapsed;                       // ticks since the election timeout last began again
   bool may_change;                                 // this node is the leader, and no membership change is in progress
   bool snapshot_wanted;                            // a member needs a newer snapshot: take one, then cc_raft_compact()
   bool reads;  // this node is the leader and has committed an entry of its term: it answers reads

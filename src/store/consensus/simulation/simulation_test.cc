@@ -109,24 +109,55 @@ TEST(Simulation, FourOfFiveNodesLoseTheirState) {
   run({.nodes = 5, .states_are_lost = true});
 }
 
+// Three nodes without faults, which have elected a leader.
+struct CalmCluster {
+  CalmCluster() {
+    set_log_level(LogLevel::off);
+    cluster.held = 0;
+    cluster.form(3);
+    cluster.run(10 * kStepsOfATimeout);
+  }
+  Node& follower() { return *cluster.nodes[cluster.nodes[0]->leads() ? 1 : 0]; }
+
+  const Options settings = [] {
+    Options options;
+    options.directory = "/nonexistent";
+    options.join = true;
+    options.secret = "not used";
+    options.election_timeout = kStepsOfATimeout * kStep;
+    options.heartbeat_interval = 2 * kStepsOfATick * kStep;
+    return options;
+  }();
+  World world{1, {}};
+  Counters counters;
+  History history{counters};
+  Cluster cluster{world, history, settings};
+};
+
+// Otherwise the follower is current for too long, and a slow one campaigns as early as the others.
+TEST(SimulatedFollower, HearsNoLeaderInAMessageThatRaftIgnores) {
+  CalmCluster calm;
+  Node& leader = *calm.cluster.leader();
+  Node& follower = calm.follower();
+  leader.clock.block(kStepsOfATimeout);
+  calm.cluster.run(kStepsOfATimeout / 2);
+  const Mono heard = follower.raft()->leader_heard();
+
+  constexpr std::string_view kHeartbeatResponse = "\x08\x09";  // eraftpb.Message with only its type
+  follower.replica()->received(leader.id(),
+                               encode(cc_message{.bytes = {kHeartbeatResponse.data(), kHeartbeatResponse.size()}}));
+  calm.cluster.run(1);
+
+  ASSERT_EQ(follower.raft()->leader(), leader.id());
+  if (follower.raft()->leader_heard() != heard) FAIL() << "the follower takes it for a heartbeat";
+}
+
 // Whether a follower stays current for longer than a lease, only by the offers of a leader that then hangs.
 bool takes_offered_leases(bool is_removed) {
-  set_log_level(LogLevel::off);
-  Options settings;
-  settings.directory = "/nonexistent";
-  settings.join = true;
-  settings.secret = "not used";
-  settings.election_timeout = kStepsOfATimeout * kStep;
-  settings.heartbeat_interval = 2 * kStepsOfATick * kStep;
-  World world(1, {});
-  Counters counters;
-  History history(counters);
-  Cluster cluster(world, history, settings);
-  cluster.held = 0;
-  cluster.form(3);
-  cluster.run(10 * kStepsOfATimeout);
+  CalmCluster calm;
+  Cluster& cluster = calm.cluster;
   Node& leader = *cluster.leader();
-  Node& follower = *cluster.nodes[&leader == cluster.nodes[0].get() ? 1 : 0];
+  Node& follower = calm.follower();
   if (is_removed) {
     leader.replica()->change({.kind = Change::Kind::remove, .node = follower.id()}, kRequestTimeout,
                              [](const Result<>&) {});
@@ -135,7 +166,7 @@ bool takes_offered_leases(bool is_removed) {
     EXPECT_EQ(follower.raft()->members().all.size(), 2U);
   }
   leader.clock.block(kStepsOfATimeout);
-  const Mono end = follower.clock.now() + Settling::lease_for(settings, true) + 10 * kStep;
+  const Mono end = follower.clock.now() + Settling::lease_for(calm.settings, true) + 10 * kStep;
   while (follower.clock.now() < end) {
     const ProgressReport offer{
         .sent = leader.clock.now(), .sent_after = follower.clock.now(), .committed = follower.raft()->commit()};

@@ -78,6 +78,7 @@ pub struct CStatus {
     pub commit: u64,
     pub applied: u64,
     pub transferee: u64,
+    pub election_elapsed: u64,
     pub may_change: bool,
     pub snapshot_wanted: bool,
     pub reads: bool,

@@ -243,6 +243,7 @@ pub extern "C" fn cc_raft_status(engine: &Engine, out: &mut CStatus) {
         commit: raft.raft_log.committed,
         applied: raft.raft_log.applied,
         transferee: raft.lead_transferee.unwrap_or(0),
+        election_elapsed: raft.election_elapsed as u64,
         may_change: leads && !engine.is_changing() && raft.lead_transferee.is_none(),
         snapshot_wanted: engine.node.store().snapshot_wanted.get(),
         reads: leads && raft.commit_to_current_term(),
