@@ -46,9 +46,10 @@ Record table_of_change_request(const FieldOf<ChangeRequest>& configs) {
           "authors",
           "The users who cannot approve it: they opened it, changed its contents, or created the access key that did"),
       member<&T::approvals>("approvals", "The users who have approved one or more of its configs"),
-      member<&T::approvals_needed>("approvals_needed", "The most that one of its configs needs"),
-      member<&T::approvals_missing>("approvals_missing",
-                                    "The most that one of its configs lacks. Absent: each has its approvals")
+      member<&T::approvals_needed>("approvals_needed", "The highest number of approvals that any of its configs needs"),
+      member<&T::approvals_missing>(
+          "approvals_missing",
+          "The highest number of approvals that any of its configs still lacks. Absent: all have enough")
           .if_set(),
       member<&T::other_configs>("other_configs",
                                 "The number of its configs that the caller may not read, which are left out")
@@ -126,9 +127,11 @@ Record describe(Of<ListedConfig> of) {
       member<&T::remove>("delete", "true: the config is deleted").if_set(), member<&T::format>("format"),
       member<&T::secret>("secret", "Whether the config becomes secret or stops being secret. Absent: unchanged"),
       member<&T::masked>("masked", "true: the content is secret, and the caller has no permission to see it").if_set(),
-      member<&T::abandons>("abandons", "Of a rollback: the gray releases that its publish ends").if_set(),
+      member<&T::abandons>("abandons", "For a rollback: the gray releases that end when it is published").if_set(),
       member<&T::approvals>("approvals", "The users whose approvals count for this config").if_set(),
-      member<&T::approvals_needed>("approvals_needed", "By the rules of its environment and its team").if_set(),
+      member<&T::approvals_needed>("approvals_needed",
+                                   "The number of approvals required by the rules of its environment and its team")
+          .if_set(),
       member<&T::lacks_approvers>("lacks_approvers", "true: fewer users can approve it than it needs. Not in lists")
           .if_set(),
       member<&T::version>("version", "The release with which it was published").if_set().schema(kFromOne),
@@ -210,13 +213,13 @@ Record describe(Of<ReviewEvent> of) {
       member<&T::key>("key", "The config to which a comment refers").if_set(),
       member<&T::line>("line", "The line of its new content at that time").if_set().schema(kFromOne),
       member<&T::id>("id", "Unique in the change request").if_set().schema(kFromOne),
-      member<&T::thread>("thread", "Of a reply: the id of the first comment").if_set().schema(kFromOne),
+      member<&T::thread>("thread", "For a reply: the id of the first comment").if_set().schema(kFromOne),
       member<&T::current_line>("current_line", "Where the line is in the current content").if_set().schema(kFromOne),
       member<&T::outdated>("outdated", "true: the line was changed since, or the config was removed from the request")
           .if_set(),
       member<&T::quote>("quote", "The text of the line at that time").if_set(),
       member<&T::resolved_by>("resolved_by", "The user who resolved the thread that this comment begins").if_set(),
-      member<&T::hidden>("masked", "true: it is about a secret content that the caller may not see, and text is ***")
+      member<&T::hidden>("masked", "true: it refers to secret content that the caller may not see, and text is ***")
           .if_set(),
       hidden<&T::content_author>());
 }
@@ -261,7 +264,7 @@ Record describe(Of<WantedConfig> of) {
       member<&T::expected>("if_match", "The expected revision of the config; 0: it must not exist"),
       member<&T::may_be_empty>("empty", "Blank content can replace other content").if_set(),
       member<&T::secret>("secret"),
-      member<&T::keep>("keep", "Keep the config as it is in the change request, also if it is outdated").if_set(),
+      member<&T::keep>("keep", "Keep the config as it is in the change request, even if it is outdated").if_set(),
       hidden<&T::rolled_back_from>(), hidden<&T::abandons>()));
 }
 
@@ -315,20 +318,20 @@ Record describe(Of<ChangeRequestUpdate> of) {
 
 Record describe(Of<ChangeRequestFilter> of) {
   using T = ChangeRequestFilter;
-  return checked_by<T, check_change_request_filter>(
-      record(of, {}, environment_filter<&T::environment>(), application_filter<&T::application>(),
-             in_query<&T::status>(
-                 "status",
-                 "Only requests with this status; closed: published or withdrawn; all: any. Default: open requests "
-                 "and those that were sent back",
-                 R"("open")")
-                 .schema(R"({"enum": ["open", "sent_back", "published", "withdrawn", "closed", "all"]})"),
-             in_query<&T::author>("author", "Only requests of this user", R"("li")"),
-             in_query<&T::waiting>(
-                 "waiting",
-                 "true: only requests that wait for the caller: for a review, or for changes after they were sent back",
-                 "false"),
-             hidden<&T::caller>()));
+  return checked_by<T, check_change_request_filter>(record(
+      of, {}, environment_filter<&T::environment>(), application_filter<&T::application>(),
+      in_query<&T::status>(
+          "status",
+          "Only requests with this status; closed: published or withdrawn; all: any. Default: open requests "
+          "and those that were sent back",
+          R"("open")")
+          .schema(R"({"enum": ["open", "sent_back", "published", "withdrawn", "closed", "all"]})"),
+      in_query<&T::author>("author", "Only requests of this user", R"("li")"),
+      in_query<&T::waiting>(
+          "waiting",
+          "true: only requests that are waiting for the caller: for a review, or for changes after they were sent back",
+          "false"),
+      hidden<&T::caller>()));
 }
 
 Record describe(Of<ChangeRequestQuery> of) {
@@ -337,26 +340,25 @@ Record describe(Of<ChangeRequestQuery> of) {
 
 Record describe(Of<Review> of) {
   using T = Review;
-  return checked_by<T, check_review>(
-      record(of, {.name = "Review", .example = R"({"verdict": "comment", "text": "why 20?",
+  return checked_by<T, check_review>(record(
+      of, {.name = "Review", .example = R"({"verdict": "comment", "text": "why 20?",
              "key": "prod/order-service/default/application.yaml", "line": 1})"},
-             flat<&T::request>(),
-             member<&T::verdict>(
-                 "verdict",
-                 "approve requires If-Match. send_back: requests changes by the author, and removes "
-                 "the approvals. withdraw: possible for its author, and for users who may publish all configs. "
-                 "resolve and unresolve require `thread`.")
-                 .schema(R"({"enum": ["comment", "approve", "send_back", "withdraw", "resolve", "unresolve"]})"),
-             member<&T::text>("text", "Required for comment and send_back").if_set(),
-             member<&T::key>("key", "The config to which the comment refers").if_set(),
-             member<&T::line>("line", "The line of its new content").schema(kFromOne),
-             member<&T::thread>("thread", "The id of a comment, to reply to its thread or to resolve it")
-                 .if_set()
-                 .schema(kFromOne),
-             member<&T::configs>("configs",
-                                 "For approve: the configs that the user has seen. It counts for no other, also if the "
-                                 "user has got a role since. Absent: all that the user may read now")
-                 .if_set()));
+      flat<&T::request>(),
+      member<&T::verdict>("verdict",
+                          "approve requires If-Match. send_back: requests changes from the author, and removes the "
+                          "approvals. withdraw: possible for its author, and for users who may publish all configs. "
+                          "resolve and unresolve require `thread`.")
+          .schema(R"({"enum": ["comment", "approve", "send_back", "withdraw", "resolve", "unresolve"]})"),
+      member<&T::text>("text", "Required for comment and send_back").if_set(),
+      member<&T::key>("key", "The config to which the comment refers").if_set(),
+      member<&T::line>("line", "The line of its new content").schema(kFromOne),
+      member<&T::thread>("thread", "The id of a comment, to reply to its thread or to resolve it")
+          .if_set()
+          .schema(kFromOne),
+      member<&T::configs>("configs",
+                          "For approve: the configs that the user has seen. The approval counts only for these, even "
+                          "if the user has since been granted a role. Absent: all that the user may read now")
+          .if_set()));
 }
 
 Record describe(Of<NamedTargeting> of) {

@@ -21,7 +21,7 @@ Record describe(Of<KeyUse> of) {
 Record describe(Of<ObserverKeys> of) {
   using T = ObserverKeys;
   return record(of, {.name = "ObserverKeys"}, member<&T::node>("node"),
-                member<&T::environments>("environments", "Whose data keys it gets; * stands for all"),
+                member<&T::environments>("environments", "The environments whose data keys it receives; * means all"),
                 member<&T::has_key_of_voters>("has_key_of_voters",
                                               "It has the security.encryption_key of the voters, and so can decrypt "
                                               "everything"));
@@ -35,9 +35,10 @@ Record describe(Of<EncryptionStatus> of) {
        .example = R"({"keys": 1, "current": true, "retired": true, "uses": [{"id": "5f1c09aa", "state": "current",
           "contents": 12, "values": 3, "credentials": 7, "archived": 40}],
           "observers": [{"node": 4, "environments": ["prod"], "has_key_of_voters": false}]})"},
-      member<&T::keys>("keys",
-                       "The number of encryption keys for secret configs; the latest encrypts. 0 for a moment "
-                       "after a restore with another security.encryption_key, until the leader has created new ones."),
+      member<&T::keys>(
+          "keys",
+          "The number of encryption keys for secret configs; the latest is used to encrypt. 0 for a moment after a "
+          "restore with another security.encryption_key, until the leader has created new ones."),
       member<&T::current>("current",
                           "Whether this node's security.encryption_key alone decrypts the encryption keys. Then "
                           "security.previous_encryption_key is only needed for older backups."),

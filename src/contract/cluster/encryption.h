@@ -39,8 +39,8 @@ inline constexpr Operation<Nothing, EncryptionStatus> kReadEncryption{
      .id = "readEncryption",
      .tag = "Node",
      .summary = "Show the encryption of secret configs",
-     .description =
-         "Counts what each key encrypts, in the state and in the archive. Only at a voter. Requires `operate`.",
+     .description = "Counts what each key encrypts, in the state and in the archive. Available only on voters. "
+                    "Requires `operate`.",
      .accepts = kConsistency,
      .successes = {{{200, "The encryption of secret configs"}}}}};
 

@@ -42,10 +42,10 @@ const Type& type_of(Of<InstanceState>) {
 Record describe(Of<StateCounts> of) {
   using T = StateCounts;
   return record(of, {.name = "StateCounts", .description = "The number of instances in each state"},
-                member<&T::applied>("applied", "By their own report"),
-                member<&T::refused>("refused", "By their own report"),
+                member<&T::applied>("applied", "As reported by the instances themselves"),
+                member<&T::refused>("refused", "As reported by the instances themselves"),
                 member<&T::running>("running", "They have kept waiting since they got the content"),
-                member<&T::lost>("lost", "They have stopped waiting, or start again and again"),
+                member<&T::lost>("lost", "They have stopped waiting, or keep restarting"),
                 member<&T::unknown>("unknown", "They only read, or a node has not answered"));
 }
 
@@ -84,8 +84,8 @@ Record describe(Of<Instance> of) {
       member<&T::gray>("gray",
                        "The gray release that the instance runs; empty: the content published for all instances"),
       member<&T::behind>("behind", "Whether there is a newer release"),
-      member<&T::state>("state", "What is known about the instance and the content that it has got last"),
-      member<&T::refusal>("refusal", "The last content that it has refused, also if it has got another one since"),
+      member<&T::state>("state", "What is known about the instance and the content that it last received"),
+      member<&T::refusal>("refusal", "The last content that it refused, even if it has received other content since"),
       member<&T::got>("got", "When it got its last content").if_set(),
       member<&T::seen>("seen", "The time of its latest request"),
       member<&T::node>("node", "The node that got this request").if_set(),
@@ -116,7 +116,7 @@ Record describe(Of<InstanceCount> of) {
   using T = InstanceCount;
   return record(of, {.name = "InstanceCount"}, member<&T::version>("version"),
                 member<&T::gray>("gray", "The gray release; empty: the content published for all instances"),
-                member<&T::instances>("instances", "The number of instances that have got this content last"),
+                member<&T::instances>("instances", "The number of instances that last received this content"),
                 member<&T::states>("states"));
 }
 
@@ -138,9 +138,10 @@ Record describe(Of<InstanceCounts> of) {
 
 Record describe(Of<ReportedConfig> of) {
   using T = ReportedConfig;
-  return record(
-      of, {}, member<&T::key>("key"),
-      member<&T::revision>("revision", "X-Config-Revision of the content; absent: what it has got last").if_set());
+  return record(of, {}, member<&T::key>("key"),
+                member<&T::revision>(
+                    "revision", "X-Config-Revision of the content; absent: the content that the instance last received")
+                    .if_set());
 }
 
 Record describe(Of<InstanceReport> of) {
@@ -148,8 +149,8 @@ Record describe(Of<InstanceReport> of) {
   return checked_by<T, check_instance_report>(
       record(of, {.name = "InstanceReport", .example = R"({"state": "refused", "reason": "pool.size must be positive",
           "configs": [{"key": "prod/order-service/default/application.yaml", "revision": 42}]})"},
-             member<&T::state>("state", "applying: it works on it, which can take minutes"),
-             member<&T::reason>("reason", "Of a refusal. Only the first 300 bytes are kept").if_set(),
+             member<&T::state>("state", "applying: the instance is still applying the content, which can take minutes"),
+             member<&T::reason>("reason", "The reason for a refusal. Only the first 300 bytes are kept").if_set(),
              member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})")));
 }
 

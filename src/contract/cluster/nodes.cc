@@ -85,14 +85,15 @@ Record describe(Of<Member> of) {
       member<&T::match>("match", "The index up to which the node has the log"),
       member<&T::behind>("behind", "The number of log entries that the node lacks"),
       member<&T::clock_ahead>("clock_ahead_ms",
-                              "How far its clock is ahead of those of the other nodes; negative: behind. "
-                              "Absent below a second. Each node knows this of all."),
+                              "How far its clock is ahead of those of the other nodes; negative: behind. Absent if "
+                              "less than a second. Every node knows this for all nodes."),
       member<&T::slow>("slow", "It writes or applies much more slowly than a majority of the voters").if_set(),
       member<&T::stalled>("stalled",
-                          "Its oldest unfinished work is older than two election timeouts, and than two seconds")
+                          "Its oldest unfinished work is older than both two election timeouts and two seconds")
           .if_set(),
-      member<&T::left_behind>("left_behind",
-                              "It has long been stale while another node of its site is current, so it is not ready")
+      member<&T::left_behind>(
+          "left_behind",
+          "It has been stale for a long time while another node of its site is current, so it is not ready")
           .if_set(),
       member<&T::oldest_work>("oldest_work",
                               "The oldest unfinished work of a node that is slow or stalled. Absent: it has none at "

@@ -53,7 +53,7 @@ Record describe(Of<ProjectionStatus> of) {
       member<&T::errors>("errors"), member<&T::connects>("connects"),
       member<&T::went_back>("went_back", "How often the copy was found to have lost data"),
       member<&T::connections>("connections"),
-      member<&T::error>("trouble", "Why the copy makes no progress; absent if it does").if_set());
+      member<&T::error>("trouble", "Why the copy is not progressing; absent if it is").if_set());
 }
 
 Record describe(Of<ArchivePosition> of) {

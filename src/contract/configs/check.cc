@@ -6,11 +6,11 @@ namespace cc::contract {
 
 Record describe(Of<ContentToCheck> of) {
   using T = ContentToCheck;
-  return record(
-      of, {.name = "ContentToCheck", .example = R"({"key": "prod/order-service/default/application.yaml",
+  return record(of, {.name = "ContentToCheck", .example = R"({"key": "prod/order-service/default/application.yaml",
                    "content": "port: 1\nhost: a\nport: 2\n"})"},
-      member<&T::key>("key"), member<&T::content>("content").defaulted(),
-      member<&T::format>("format", "Default: that of the config, otherwise that of its name").as(wanted_format_type()));
+                member<&T::key>("key"), member<&T::content>("content").defaulted(),
+                member<&T::format>("format", "Default: the config's format, or else the format implied by its name")
+                    .as(wanted_format_type()));
 }
 
 std::vector<PlainSecret> plain_secrets_of(const std::vector<TextMatch>& found) {

@@ -33,10 +33,10 @@ Record describe(Of<ComparedPlaces> of) {
   using T = ComparedPlace;
   static const Record kLeft = record(
       Of<T>(), {}, in_query<&T::place>("left", "environment[/application[/cluster[/name]]]", R"("dev")").required(),
-      in_query<&T::at>("left_at", "The first one after this revision, or at this time", R"("1")"));
+      in_query<&T::at>("left_at", "Read the left side as of this revision or time", R"("1")"));
   static const Record kRight = record(
-      Of<T>(), {}, in_query<&T::place>("right", "The second one, of the same kind", R"("dev")").required(),
-      in_query<&T::at>("right_at", "The second one after this revision, or at this time", R"("2026-12-24T08:00:00Z")"));
+      Of<T>(), {}, in_query<&T::place>("right", "The right side, of the same kind as the left", R"("dev")").required(),
+      in_query<&T::at>("right_at", "Read the right side as of this revision or time", R"("2026-12-24T08:00:00Z")"));
   return record(
       of, {}, flat<&ComparedPlaces::left>(kLeft), flat<&ComparedPlaces::right>(kRight),
       in_query<&ComparedPlaces::ignore_environment_keys>(
@@ -45,12 +45,12 @@ Record describe(Of<ComparedPlaces> of) {
           "true")
           .schema(R"({"default": false})"),
       in_query<&ComparedPlaces::skip_secrets>(
-          "skip_secrets", "Compares as for a caller without the permission reveal, so that no access is audited",
+          "skip_secrets", "Compares as if the caller lacked the permission reveal, so that no access is audited",
           "true")
           .schema(R"({"default": false})"),
       in_query<&ComparedPlaces::limit>("limit",
-                                       "Compares only a part, with at most so many configs that differ. A part can end "
-                                       "earlier. Default: all, in one response",
+                                       "Compares only a part, with at most this many configs that differ. A part can "
+                                       "end earlier. Default: all, in one response",
                                        "100")
           .schema(R"({"minimum": 1, "maximum": 1000})"),
       in_query<&ComparedPlaces::cursor>("cursor", "The value of next in the previous part"));
@@ -80,13 +80,14 @@ const Type& type_of(Of<Difference>) {
 
 Record describe(Of<ComparedKey> of) {
   using T = ComparedKey;
-  return record(of, {},
-                member<&T::key>("key", "List items have their index on the right; removed ones that on the left"),
-                member<&T::left>(
-                    "left", "Absent: the key does not exist there. A text that looks like another type is in quotes"),
-                member<&T::right>("right"),
-                member<&T::item>("item", "The id or name of the list item or document around the key").if_set(),
-                member<&T::moved>("moved", "A list item or document has moved; left and right are its keys").if_set());
+  return record(
+      of, {},
+      member<&T::key>("key", "List items use their index on the right side; removed items use their index on the left"),
+      member<&T::left>("left",
+                       "Absent: the key does not exist there. A text that looks like another type is in quotes"),
+      member<&T::right>("right"),
+      member<&T::item>("item", "The id or name of the list item or document around the key").if_set(),
+      member<&T::moved>("moved", "A list item or document has moved; left and right are its keys").if_set());
 }
 
 Record describe(Of<ComparedConfig> of) {
@@ -114,7 +115,7 @@ Record describe(Of<Comparison> of) {
                                                 "are not counted as differences. Passwords are masked")
           .if_set(),
       member<&Comparison::next>("next", "With limit: the cursor for the next part").if_set(),
-      member<&Comparison::remaining>("remaining", "With next: the configs that are not compared yet").if_set());
+      member<&Comparison::remaining>("remaining", "With next: the configs that have not been compared yet").if_set());
 }
 
 }  // namespace cc::contract

@@ -74,16 +74,17 @@ Record describe(Of<KeyFilter> of) {
 
 Record describe(Of<Page<Config>> of) {
   using T = Page<Config>;
-  return record(of, about_page(record_of<Config>()), member<&T::items>("items"),
-                member<&T::next>("next", "The cursor for the next page").if_set(),
-                member<&T::remaining>("remaining",
-                                      "A search in contents can end a page early, also without items. It then has "
-                                      "yet to search so many configs")
-                    .if_set(),
-                member<&T::skips_secrets>("skips_secrets",
-                                          "On the last page: the contents of secret configs were not searched, because "
-                                          "there are more than 100. To search them, name an application")
-                    .if_set());
+  return record(
+      of, about_page(record_of<Config>()), member<&T::items>("items"),
+      member<&T::next>("next", "The cursor for the next page").if_set(),
+      member<&T::remaining>(
+          "remaining",
+          "A content search can end a page early, even with no items. This is the number of configs left to search")
+          .if_set(),
+      member<&T::skips_secrets>("skips_secrets",
+                                "On the last page: the contents of secret configs were not searched, because "
+                                "there are more than 100. To search them, name an application")
+          .if_set());
 }
 
 Record describe(Of<ConfigSearch> of) {
@@ -135,30 +136,31 @@ Record describe(Of<Config> of) {
 
 Record describe(Of<ConfigToRead> of) {
   using T = ConfigToRead;
-  return record(of, {}, flat<&T::key>(key_in_path()),
-                in_query<&T::version>("version", "This release instead of the latest", "3").schema(kFromOne),
-                in_query<&T::gray>("gray",
-                                   "The content of this gray release, which requires permission to read drafts; main: "
-                                   "the content published for all instances; @42: the content that a gray release got "
-                                   "in this revision, also after its end",
-                                   R"("main")"),
-                in_query<&T::after>("after", "Respond when there is a newer revision than this", "42"),
-                in_query<&T::wait>(
-                    "wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait", R"("30s")"),
-                known_etag_header<&T::if_none_match>(), last_event_header<&T::last_event>(),
-                in_header<&T::values>("X-Config-Values",
-                                      "sealed: return encrypted values in their encrypted form, also to readers with "
-                                      "permission to see them. Use this to change a config and publish it again.",
-                                      R"("sealed")")
-                    .schema(R"({"enum": ["sealed"]})"),
-                in_header<&T::dictionary>(
-                    "Available-Dictionary",
-                    "The SHA-256 of a content of this config that the client has, in Base64 between colons. With "
-                    "Accept-Encoding: dcz, the response can be the difference from it (RFC 9842).",
-                    R"(":pZGm1Av0IEBKARczz7exkNYsZb8LzaMrV7J32a2fFG4=:")"),
-                in_header<&T::dictionary_id>(
-                    "Dictionary-ID", "The release of that content, in quotation marks. Default: the previous release",
-                    R"("\"3\"")"));
+  return record(
+      of, {}, flat<&T::key>(key_in_path()),
+      in_query<&T::version>("version", "This release instead of the latest", "3").schema(kFromOne),
+      in_query<&T::gray>(
+          "gray",
+          "The content of this gray release, which requires permission to read drafts; main: the content published for "
+          "all instances; @42: the content that a gray release got in this revision, even if it has ended",
+          R"("main")"),
+      in_query<&T::after>("after", "Respond when there is a newer revision than this", "42"),
+      in_query<&T::wait>("wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait",
+                         R"("30s")"),
+      known_etag_header<&T::if_none_match>(), last_event_header<&T::last_event>(),
+      in_header<&T::values>("X-Config-Values",
+                            "sealed: return encrypted values in their encrypted form, even to readers with permission "
+                            "to see them. Use this to change a config and publish it again.",
+                            R"("sealed")")
+          .schema(R"({"enum": ["sealed"]})"),
+      in_header<&T::dictionary>(
+          "Available-Dictionary",
+          "The SHA-256 of a content of this config that the client has, in Base64 between colons. With "
+          "Accept-Encoding: dcz, the response can be the difference from it (RFC 9842).",
+          R"(":pZGm1Av0IEBKARczz7exkNYsZb8LzaMrV7J32a2fFG4=:")"),
+      in_header<&T::dictionary_id>("Dictionary-ID",
+                                   "The release of that content, in quotation marks. Default: the previous release",
+                                   R"("\"3\"")"));
 }
 
 Record describe(Of<ConfigToPublish> of) {
@@ -192,7 +194,7 @@ const Type& type_of(Of<ConfigWrite>) {
 Record describe(Of<ConfigWrites> of) {
   using T = ConfigWrites;
   return checked_by<T, check_writes>(record(
-      of, {.name = "Writes", .description = "At most 1,000 configs, each one once", .example = R"({"configs": [
+      of, {.name = "Writes", .description = "At most 1,000 configs, with no duplicates", .example = R"({"configs": [
                 {"key": "prod/order-service/default/application.yaml", "content": "pool: 20\n", "if_match": 42},
                 {"key": "prod/order-service/default/old.yaml", "delete": true},
                 {"key": "prod/order-service/default/logback.xml", "draft_revision": 44, "if_match": 41}]})"},
@@ -208,8 +210,8 @@ Record describe(Of<ConfigsToMerge> of) {
                              R"("dev")"),
       in_query<&T::configs>(
           "configs",
-          "Names of configs, separated by commas: all whole, or all without profile and extension. The last one has "
-          "priority. Default: application; without such a config, all configs with keys",
+          "Names of configs, separated by commas: either all full names, or all without profile and extension. The "
+          "last one has priority. Default: application; without such a config, all configs with keys",
           R"("application")"),
       in_query<&T::resolve>(
           "resolve", "Replaces placeholders such as ${server.port:8080}; placeholders with an unknown key are kept",

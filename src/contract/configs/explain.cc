@@ -19,12 +19,12 @@ Record describe(Of<LastChange> of) {
   using T = LastChange;
   return record(
       of, {.name = "LastChange", .description = "The release that gave a key or a line its present content"},
-      member<&T::unknown>("unknown",
-                          "Why that release is not known. Then version, revision and time are those of the oldest "
-                          "release that is known to have the same content, and there is no author. history_deleted: "
-                          "older releases were deleted. history_unavailable: the archive does not answer. "
-                          "history_too_long: the limit of work was reached. history_secret: the release before is "
-                          "secret")
+      member<&T::unknown>(
+          "unknown",
+          "Why that release is not known. Then version, revision and time are those of the oldest release that is "
+          "known to have the same content, and there is no author. history_deleted: older releases were deleted. "
+          "history_unavailable: the archive does not answer. history_too_long: the work limit was reached. "
+          "history_secret: the previous release is secret")
           .if_set(),
       member<&T::version>("version", "For a gray release: the release on which it is based"),
       member<&T::revision>("revision").if_set(),
@@ -46,7 +46,8 @@ Record describe(Of<KeyToExplain> of) {
       in_query<&T::key>("key", "The full name of the key. Default: all keys", R"("pool.size")"),
       in_query<&T::profiles>("profiles", "As for /v1/merged. Default: default", R"("dev")"),
       in_query<&T::configs>("configs", "As for /v1/merged", R"("application")"),
-      in_query<&T::apollo_namespace>("namespace", "For a client of Apollo: its namespace. Excludes profiles, configs"),
+      in_query<&T::apollo_namespace>(
+          "namespace", "For an Apollo client: its namespace. Cannot be combined with profiles or configs"),
       in_query<&T::data_center>("data_center", "With namespace: the data center (idc) of the client"),
       in_query<&T::instance>("instance",
                              "The name or IP address of an instance, for gray releases. Without labels and address, "
@@ -65,7 +66,7 @@ Record describe(Of<KeySource> of) {
   return record(
       of, {.name = "KeySource", .description = "A key in one config"},
       member<&T::config>("config", "environment/application/cluster/name"),
-      member<&T::line>("line", "The line of the value; for an alias of YAML that of its anchor").schema(kFromOne),
+      member<&T::line>("line", "The line of the value; for a YAML alias, the line of its anchor").schema(kFromOne),
       member<&T::version>("version", "For a gray release: the release on which it is based"),
       member<&T::gray>("gray", "The gray release that has this content").if_set(),
       member<&T::value>("value", "Absent if it is secret and was not revealed"),
@@ -94,7 +95,8 @@ Record describe(Of<ExplainedInstance> of) {
 
 Record describe(Of<ListedKey> of) {
   using T = ListedKey;
-  return record(of, {.name = "ListedKey", .description = "A key. The instance gets the value without overridden_by"},
+  return record(of,
+                {.name = "ListedKey", .description = "A key. The instance gets the value that has no overridden_by"},
                 member<&T::key>("key"), member<&T::own>("own"), member<&T::inherited>("inherited"));
 }
 

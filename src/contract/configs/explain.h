@@ -111,7 +111,7 @@ inline constexpr Operation<KeyToExplain, Explanation> kExplainKey{
                     "a read of an instance. Without key, it lists all keys, with the inherited values beside the "
                     "application's own.",
      .accepts = kConsistency,
-     .successes = {{{200, "The explanation, also if the key has no value"}}}}};
+     .successes = {{{200, "The explanation, even if the key has no value"}}}}};
 
 struct ConfigToBlame {
   ConfigKey key;

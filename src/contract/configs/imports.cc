@@ -6,7 +6,7 @@ Record describe(Of<MigratedConfig> of) {
   using T = MigratedConfig;
   return record(of, {.name = "MigratedConfig", .example = R"({"key": "prod/order-service/default/application.yaml",
                    "source": "nacos:public", "changed_here": false, "deleted": false})"},
-                member<&T::key>("key"), member<&T::source>("source", "As the import has named it, or unknown"),
+                member<&T::key>("key"), member<&T::source>("source", "The source given in the import, or unknown"),
                 member<&T::changed_here>("changed_here", "Whether it was published or deleted after its last import"),
                 member<&T::deleted>("deleted"));
 }

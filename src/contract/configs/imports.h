@@ -50,7 +50,7 @@ inline constexpr Operation<ImportMarks, Nothing> kPutImportMarks{
      .path = "/v1/migration/marks",
      .id = "putImportMarks",
      .tag = "Moving",
-     .summary = "Note finished steps of a migration",
+     .summary = "Record finished steps of a migration",
      .description = "A repeated migration skips these steps, so it does not bring back a user, a role or a draft that "
                     "was deleted here. Other marks stay.",
      .accepts = kChange,

@@ -16,7 +16,7 @@ Record describe(Of<SummarizedKey> of) {
 Record describe(Of<KeySummary> of) {
   using T = KeySummary;
   return record(of, {.name = "KeySummary", .description = "The changed keys of several configs"},
-                member<&T::keys>("keys", "Those of most configs first"),
+                member<&T::keys>("keys", "Changes that affect the most configs come first"),
                 member<&T::more_keys>("more_keys", "The number of further changes"),
                 member<&T::other_configs>("other_configs",
                                           "The number of configs whose change is not described: they are secret or "

@@ -66,7 +66,7 @@ Record describe(Of<MappingLoss> of) {
 
 Record describe(Of<MappingPreview> of) {
   using T = MappingPreview;
-  return record(of, {}, member<&T::losses>("losses", "Only of a dry run").if_set(),
+  return record(of, {}, member<&T::losses>("losses", "Only in a dry run").if_set(),
                 member<&T::may_have_more_instances>(
                     "may_have_more_instances", "A node has not answered or has just started, or the list is cut off")
                     .if_set());

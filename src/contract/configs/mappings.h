@@ -62,8 +62,8 @@ Record describe(Of<RemovedMapping>);
 
 inline constexpr std::string_view kAboutChangingMappings =
     "Needs an administrator of all environments. If clients would get other configs of an environment that needs "
-    "approvals or is frozen, it also needs the reason of an emergency. If instances would lose configs, a dry run "
-    "names them, with status 200.";
+    "approvals or is frozen, it also needs an emergency reason. If instances would lose configs, a dry run names them, "
+    "with status 200.";
 
 inline constexpr Operation<Nothing, Mappings> kListMappings{
     {.path = "/v1/mappings",

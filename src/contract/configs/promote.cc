@@ -59,7 +59,8 @@ Record describe(Of<PromotionRequest> of) {
           .if_set()
           .schema(R"({"additionalProperties": {"type": ["string", "null"]}})"),
       member<&T::dry_run>("dry_run", "Only show the changes").if_set(),
-      member<&T::fingerprint>("fingerprint", "That of a dry run: refuse the promotion if that preview is outdated")
+      member<&T::fingerprint>("fingerprint",
+                              "The fingerprint from a dry run: refuse the promotion if that preview is outdated")
           .if_set(),
       member<&T::force>("force", "Also replace drafts of other users").if_set(),
       member<&T::with_diff>("diff", "Also return the differences of the texts").if_set(),
@@ -156,8 +157,8 @@ Record describe(Of<Promotion> of) {
       member<&T::fingerprint>("fingerprint", "Changes with the releases of both environments and with the patterns")
           .if_set(),
       member<&T::refusal>("refused",
-                          "Only of a dry run: the error that the promotion itself would get, because values "
-                          "are missing or another user has a draft"),
+                          "Only in a dry run: the error that the promotion itself would get, because values are "
+                          "missing or another user has a draft"),
       member<&T::change_request>("change_request"));
 }
 

@@ -94,11 +94,13 @@ std::vector<Warning> warnings_of(const std::vector<lint::Problem>& found) {
 
 Record describe(Of<Sentence> of) {
   return record(
-      of, {.name = "Sentence", .description = "The message in no language: the reason and the values of its error"},
+      of,
+      {.name = "Sentence",
+       .description = "The message in language-independent form: the reason and the values of its error"},
       member<&Sentence::reason>("reason", "Names this error, for programs and translations. New releases add reasons"),
       member<&Sentence::values>(
           "values",
-          R"(What the sentence of the reason names: texts, numbers, lists, and causes as {"reason","values"})")
+          R"(The values in the message for this reason: strings, numbers, lists, and causes as {"reason","values"})")
           .schema(R"({"additionalProperties": true})"));
 }
 

@@ -12,7 +12,9 @@ Record describe(Of<ConfigSummary> of) {
       base<ComparedConfig>(of),
       member<&T::more_keys>("more_keys", "The number of changed keys that are not listed").if_set(),
       member<&T::changed_since>("changed_since", "The config has changed again after the revision").if_set(),
-      member<&T::gray_releases>("gray_releases", "In a preview: those whose instances would not get it").if_set());
+      member<&T::gray_releases>("gray_releases",
+                                "In a preview: the gray releases whose instances would not get the change")
+          .if_set());
 }
 
 Record describe(Of<InstancesWithChange> of) {
@@ -21,7 +23,7 @@ Record describe(Of<InstancesWithChange> of) {
       of, {}, member<&T::have>("have", "Those with exactly this release or gray release, unless they have refused it"),
       member<&T::total>("total"),
       member<&T::incomplete>("incomplete", "A node has not answered, or has started within a minute").if_set(),
-      member<&T::states>("states", "Of those that have got it, also those that have refused it"));
+      member<&T::states>("states", "The states of the instances that received it, including those that refused it"));
 }
 
 Record describe(Of<ChangeFailure> of) {
@@ -32,11 +34,11 @@ Record describe(Of<ChangeFailure> of) {
        .description = "With gray.abandon or gray.change: the gray release was abandoned or paused automatically. With "
                       "other actions: instances have refused the published content or were lost, and it stays "
                       "published until somebody rolls the revision back."},
-      member<&T::key>("key", "The config with which it was found; it need not be among the listed ones"),
+      member<&T::key>("key", "The config in which the failure was detected; it is not always among the listed ones"),
       member<&T::reason>("reason", "In English. It names instances, whose names are untrusted text"),
       member<&T::inconclusive>("inconclusive",
-                               "The evidence against a published content comes from anonymous callers, or from one "
-                               "application alone about a shared config")
+                               "The evidence against the published content comes from anonymous callers or, for a "
+                               "shared config, from only one application")
           .if_set(),
       member<&T::changed_since>("changed_since", "The config, or the paused gray release, has changed again").if_set());
 }
@@ -59,9 +61,11 @@ Record describe(Of<RecentChange> of) {
       member<&T::change_request>("change_request").if_set(),
       member<&T::gray>("gray", "The name of the gray release").if_set(),
       member<&T::gray_percent>("gray_percent", "Its percentage after gray.start or gray.change").if_set(),
-      member<&T::places>("places", "The first 10 of: environment/application"), member<&T::place_count>("place_count"),
-      member<&T::config_count>("config_count"), member<&T::configs>("configs", "The first 5, with 5 keys each"),
-      member<&T::instances>("instances", "Of the listed config with most instances; absent if none is known"),
+      member<&T::places>("places", "The first 10 places, as environment/application"),
+      member<&T::place_count>("place_count"), member<&T::config_count>("config_count"),
+      member<&T::configs>("configs", "The first 5, with 5 keys each"),
+      member<&T::instances>("instances",
+                            "The instances of the listed config that has the most; absent if none are known"),
       member<&T::failure>("failure", "Absent unless it has failed"));
 }
 

@@ -61,8 +61,8 @@ inline constexpr Operation<RecentChangesQuery, Page<RecentChange>> kListRecentCh
      .id = "listRecentChanges",
      .tag = "Releases",
      .summary = "List the revisions that changed configs or gray releases, latest first",
-     .description = "Items and their counts are made only of the configs that the caller may read. A page has at most "
-                    "100 items. History that only the archive has is not listed.",
+     .description = "Items and their counts include only the configs that the caller may read. A page has at most 100 "
+                    "items. History that only the archive has is not listed.",
      .accepts = kConsistency,
      .successes = {{{200, "One item for each revision"}}}}};
 

@@ -12,12 +12,12 @@ Result<std::string> stored_source(const ReleaseSource& source) {
 Record describe(Of<ReleaseSource> of) {
   using T = ReleaseSource;
   return record(
-      of, {.name = "ReleaseSource", .description = "The pipeline that wrote a content. What is not known is absent"},
+      of, {.name = "ReleaseSource", .description = "The pipeline that wrote the content. Unknown values are omitted"},
       member<&T::repository>("repository", "Without credentials. A URL only if it begins with http:// or https://")
           .if_set(),
       member<&T::commit>("commit").if_set(), member<&T::run>("run", "The URL of the job").if_set(),
       member<&T::user>("user", "Who started the job").if_set(),
-      member<&T::verified>("verified", "true: from the signed token of the job. Otherwise the client has stated it")
+      member<&T::verified>("verified", "true: from the signed token of the job. Otherwise, as reported by the client")
           .if_set());
 }
 

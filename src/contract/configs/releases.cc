@@ -26,8 +26,8 @@ auto revision_in_path() {
 template <auto pointer>
 auto diff_in_query() {
   return in_query<pointer>("diff",
-                           "Two of: a release, draft, published, @REVISION for the content that a gray release got "
-                           "then; in the form A..B",
+                           "A..B, where each side is a release, draft, published, or @REVISION for the content that a "
+                           "gray release received in that revision",
                            R"("2..draft")")
       .schema(R"({"pattern": "^.+\\.\\..+$"})");
 }
@@ -81,14 +81,16 @@ Record describe(Of<ReleaseInfo> of) {
 
 Record describe(Of<GrayContentInfo> of) {
   using T = GrayContentInfo;
-  return record(
-      of, {.name = "GrayContent", .description = "A content that a gray release has had. Read it with gray=@REVISION"},
-      member<&T::key>("key", "The address of the config"), member<&T::name>("name", "The name of the gray release"),
-      member<&T::revision>("revision", "The revision in which the gray release got it"),
-      member<&T::base_version>("base_version", "The release on which it is based"), member<&T::time>("time"),
-      member<&T::author>("author"), member<&T::comment>("comment"),
-      member<&T::status>("status", "replaced: the gray release got another content")
-          .schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
+  return record(of,
+                {.name = "GrayContent",
+                 .description = "Current or earlier content of a gray release. Read it with gray=@REVISION"},
+                member<&T::key>("key", "The address of the config"),
+                member<&T::name>("name", "The name of the gray release"),
+                member<&T::revision>("revision", "The revision in which the gray release got it"),
+                member<&T::base_version>("base_version", "The release on which it is based"), member<&T::time>("time"),
+                member<&T::author>("author"), member<&T::comment>("comment"),
+                member<&T::status>("status", "replaced: the gray release received new content")
+                    .schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
 }
 
 Record describe(Of<HistoryEntry> of) {
@@ -169,8 +171,8 @@ Record describe(Of<NewestRevision> of) {
                    {"kind": "config", "environment": "prod", "application": "order-service"}]})"},
                 member<&NewestRevision::revision>("revision", "The value of after for the next request"),
                 member<&NewestRevision::changed>("changed",
-                                                 "What the commits after after have changed, without the places that "
-                                                 "the caller may not read. Absent: anything may have changed"));
+                                                 "What has changed since the revision in `after`, excluding the places "
+                                                 "that the caller may not read. Absent: anything may have changed"));
 }
 
 Record describe(Of<OfRevision> of) {

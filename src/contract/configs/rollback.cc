@@ -14,9 +14,9 @@ Record describe(Of<RollbackTarget> of) {
   using T = RollbackTarget;
   return record(
       of, {}, in_query<&T::place>("place", "environment[/application[/cluster[/name]]]", R"("prod/order-service")"),
-      in_query<&T::revision>("revision", "Revert the changes of this revision; with place only those there", "42"),
-      in_query<&T::to>("to", "Make the place as it was after this revision, or at this time",
-                       R"("2026-01-02T03:04:05Z")"),
+      in_query<&T::revision>("revision",
+                             "Revert the changes of this revision; with place, only the changes in that place", "42"),
+      in_query<&T::to>("to", "Restore the place to its state as of this revision or time", R"("2026-01-02T03:04:05Z")"),
       in_query<&T::version>("version", "If the place is a config: go back to this release", "2"),
       in_query<&T::force>("force", "With revision: also configs that have changed since", "false"),
       in_query<&T::keep_passwords>("keep_passwords", "Keep the current values of passwords and encrypted values",
@@ -38,7 +38,7 @@ Record describe(Of<RollbackPreview> of) {
                 member<&T::refusal>("refusal", "The error that the rollback would get now"),
                 member<&T::abandons>("abandons", "The gray releases that it ends").if_set(),
                 member<&T::not_undone>("not_undone", "What stays different for instances, and what to do").if_set(),
-                member<&T::old_passwords>("old_passwords", "The passwords that get an earlier value").if_set());
+                member<&T::old_passwords>("old_passwords", "The passwords that revert to an earlier value").if_set());
 }
 
 Record describe(Of<Rollback> of) {

@@ -56,7 +56,7 @@ inline constexpr Operation<RollbackTarget, RollbackPreview> kPreviewRollback{
     {.path = "/v1/rollback",
      .id = "previewRollback",
      .tag = "Releases",
-     .summary = "Show by keys what the rollback of a revision, or back to a time, would change",
+     .summary = "Preview which keys would change if you roll back a revision or go back to a time",
      .description = "404 if a part of the history that it needs is no longer kept.",
      .accepts = kConsistency,
      .successes = {{{200, "The changes, and whether the rollback would be refused"}}},

@@ -7,16 +7,18 @@ Record describe(Of<SnapshotRequest> of) {
   return record(
       of, {.name = "SnapshotRequest", .example = R"({"profiles": ["eu"]})"}, environment_in_path<&T::environment>(),
       application_in_path<&T::application>(), cluster_in_path<&T::cluster>(),
-      member<&T::configs>("configs", "Whole names; the last one has priority. Default: all configs with keys").if_set(),
+      member<&T::configs>("configs", "Full names; the last one has priority. Default: all configs with keys").if_set(),
       member<&T::profiles>("profiles", "The last one has priority").if_set(),
       member<&T::resolve>("resolve", "Replaces placeholders such as ${server.port}").if_set(),
       member<&T::after>("after",
                         "The cursor of the newest snapshot that the program has received. No response is older")
           .if_set(),
-      member<&T::wait>("wait", "How long to wait for another snapshot than that: 10s, at most 5m. Default: do not wait")
+      member<&T::wait>("wait",
+                       "How long to wait for a snapshot other than `after`: 10s, at most 5m. Default: do not wait")
           .if_set(),
       member<&T::applied>("applied", "The cursor of the snapshot that the program uses").if_set(),
-      member<&T::refusal>("refusal", "Why the program has refused the snapshot after. The server keeps 300 bytes")
+      member<&T::refusal>("refusal",
+                          "Why the program refused the snapshot named in `after`. The server keeps 300 bytes")
           .if_set());
 }
 

@@ -31,7 +31,8 @@ inline constexpr Operation<SnapshotRequest, Snapshot> kFollowConfigs{
      .id = "followConfigs",
      .tag = "Watching",
      .summary = "Get the configs of an application as one document, wait for a change, and report on the last one",
-     .description = "The whole protocol of a client library. All configs of a response are of one revision.",
+     .description =
+         "This is the only request that a client library needs. All configs in a response come from the same revision.",
      .login = Login::unless_anonymous_read,
      .if_behind = IfBehind::answer,
      .successes = {{{200, "A snapshot"}, {.status = 204, .description = "No change during the wait"}}},

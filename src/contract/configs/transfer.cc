@@ -12,9 +12,9 @@ Record import_table(const FieldOf<Import>& application) {
                                    "since their last migration are kept. Without force, the response is 412 if one has "
                                    "changed on both sides, or differs and was never migrated"),
       in_query<&Import::source>("source",
-                                "With migration: apollo, nacos, consul or spring, and after a colon the part of it, as "
-                                "in nacos:public. A config that came from another source is a conflict. Required for "
-                                "the members release and earlier of .config-center.json"),
+                                "With migration: apollo, nacos, consul or spring, followed by a colon and the part "
+                                "being imported, as in nacos:public. A config that came from another source is a "
+                                "conflict. Required for the members release and earlier of .config-center.json"),
       in_query<&Import::skip_conflicts>("skip_conflicts",
                                         "With migration: skip and name the conflicts, and import the rest"));
 }
@@ -76,7 +76,7 @@ Record describe(Of<Imported> of) {
                            "same cluster of nodes"),
       member<&T::kept>("kept", "With migration: the configs that were skipped, because they have changed only here"),
       member<&T::refusal>("refused",
-                          "Only of a dry run: why the import would be refused, such as a missing permission, approvals "
+                          "Only in a dry run: why the import would be refused, such as a missing permission, approvals "
                           "or a freeze time. A change request may be possible"),
       emergency_member<&T::emergency>(), rollout_member<&T::rollout>(),
       member<&T::conflicts>("conflicts", "With skip_conflicts: the configs that were skipped").if_set(),
@@ -84,9 +84,10 @@ Record describe(Of<Imported> of) {
           .if_set(),
       member<&T::earlier_releases>("earlier_releases", "The number of earlier releases that entered the history")
           .if_set(),
-      member<&T::history_left_out>("history_left_out",
-                                   "The number of those that did not: they are too large, have no time or belong to a "
-                                   "rollout, or the caller does not administer their application")
+      member<&T::history_left_out>(
+          "history_left_out",
+          "The number of earlier releases left out of the history: they are too large, have no timestamp or belong to "
+          "a rollout, or the caller does not administer their application")
           .if_set());
 }
 

@@ -50,7 +50,7 @@ Record describe(Of<WatchRequest> of) {
 Record describe(Of<Changes> of) {
   return record(of,
                 {.name = "Changes",
-                 .description = "The changes that the client does not have, oldest first; empty after the time"},
+                 .description = "The changes that the client does not have, oldest first; empty if the wait timed out"},
                 member<&Changes::revision>("revision", "The revision for the next request, for all items"),
                 member<&Changes::changes>("changes"));
 }

@@ -36,9 +36,10 @@ Record table_of_step_plan(bool in_response, std::string_view about_prometheus) {
   const auto usual = [&](FieldOf<T> field) { return in_response ? field : std::move(field).if_set(); };
   return record(
       Of<T>(), {},
-      member<&T::instances>("instances",
-                            "The first step is so many instances, which the server chooses. Without this, `percents` "
-                            "and `then_promote`, the steps are 1 instance, 10, 50 and 100 %, and then the promotion")
+      member<&T::instances>(
+          "instances",
+          "The number of instances in the first step; the server chooses them. Without this, `percents` and "
+          "`then_promote`, the steps are 1 instance, 10, 50 and 100 %, and then the promotion")
           .if_set()
           .schema(R"({"maximum": 100})"),
       usual(member<&T::percents>("percents", "The percentages of the remaining steps")),
@@ -82,7 +83,8 @@ Record table_of_gray_rule() {
       member<&T::labels>(
           "labels", "Instances with any of these labels or addresses match; if both are empty, all instances match"),
       member<&T::addresses>("addresses", "Addresses and address ranges"),
-      member<&T::members>("members", "Instances that get it beside the percentage, which is 0 if only they get it")
+      member<&T::members>("members",
+                          "Instances that get it in addition to the percentage, which is 0 if only they get it")
           .if_set(),
       member<&T::group>(
           "group",
@@ -152,7 +154,8 @@ Record describe(Of<GrayTargeting> of) {
                           "otherwise the first of its steps, otherwise 100"),
       member<&T::labels>("labels", "application=NAME selects the instances of that application"),
       member<&T::addresses>("addresses", "10.0.0.7, 10.0.0.0/24, 10.0.0.10-10.0.0.20"),
-      member<&T::members>("members", "Instances that get it beside the percentage: their names, or else addresses"),
+      member<&T::members>("members",
+                          "Instances that get it in addition to the percentage: their names, or else addresses"),
       member<&T::steps>("steps", "{}: the default steps; null: no automatic steps"));
 }
 
@@ -195,8 +198,8 @@ Record describe(Of<ShownSteps> of) {
           .if_set(),
       member<&T::by>("by", "The user or access key that set or resumed the steps, and whose permissions they need")
           .if_set(),
-      member<&T::passed>("passed", "The percentages before the present one").if_set(),
-      member<&T::tried>("tried", "The members from which the content was taken back").if_set());
+      member<&T::passed>("passed", "The percentages before the current one").if_set(),
+      member<&T::tried>("tried", "The members from which the content was withdrawn").if_set());
 }
 
 Record describe(Of<GrayRelease> of) {
@@ -221,7 +224,7 @@ Record describe(Of<GrayRelease> of) {
                     "together_with",
                     "The other configs of its group that the caller may read. Only in responses about one config")
                     .if_set(),
-                member<&T::problem>("problem", "Why it makes no progress").if_set(), hidden<&T::steps>(),
+                member<&T::problem>("problem", "Why it is not progressing").if_set(), hidden<&T::steps>(),
                 hidden<&T::steps_by>(), hidden<&T::due>(), hidden<&T::begun>(), hidden<&T::content_revision>(),
                 hidden<&T::content_id>(), hidden<&T::reviewed>(), source_member<&T::source>());
 }
@@ -239,11 +242,11 @@ Record describe(Of<ShownGrayRelease> of) {
          "author": "li", "comment": "larger pool", "started": "2026-01-02T03:04:05.678Z", "revision": 51,
          "started_by": "wang", "held": false, "instances": 2, "watched": true,
          "states": {"applied": 1, "refused": 0, "running": 1, "lost": 0, "unknown": 0}})"},
-      base<GrayRelease>(of), member<&T::instances>("instances", "The number of instances that have got it"),
+      base<GrayRelease>(of), member<&T::instances>("instances", "The number of instances that have received it"),
       member<&T::states>("states", "Their states"),
-      member<&T::watched>("watched",
-                          "Whether the config has instances that wait or report. false: its steps go only by time "
-                          "and by their guard"),
+      member<&T::watched>(
+          "watched",
+          "Whether the config has instances that wait or report. false: its steps depend only on time and their guard"),
       member<&T::missing_nodes>(
           "missing_nodes", "The nodes that did not answer, so that `instances` may be wrong; absent: all have answered")
           .if_set(),

@@ -9,7 +9,7 @@ Record describe(Of<PreviewedRule> of) {
       {.name = "PreviewedRule",
        .example = R"({"keys": ["prod/order-service/default/application.yaml"], "name": "canary", "percent": 20})"},
       member<&T::keys>("keys", "The config, or all configs of the change request"),
-      member<&T::name>("name", "The gray release. If it exists, its present instances are selected first").if_set(),
+      member<&T::name>("name", "The gray release. If it exists, its current instances are selected first").if_set(),
       member<&T::percent>("percent", "Absent: only the members"), member<&T::labels>("labels").if_set(),
       member<&T::addresses>("addresses").if_set(), member<&T::members>("members").if_set(),
       member<&T::change_request>("group", "The change request from which a new gray release would be published")

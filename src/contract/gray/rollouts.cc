@@ -14,16 +14,17 @@ Record describe(Of<RolloutStatus::Config> of) {
 
 Record describe(Of<RolloutStatus> of) {
   using T = RolloutStatus;
-  return record(of,
-                {.name = "RolloutStatus",
-                 .description = "A change that is rolled out in the steps that its environment requires",
-                 .example = R"({"name": "rollout-42", "status": "rolling out", "revision": 42,
+  return record(
+      of,
+      {.name = "RolloutStatus",
+       .description = "A change that is rolled out in the steps that its environment requires",
+       .example = R"({"name": "rollout-42", "status": "rolling out", "revision": 42,
                    "configs": [{"key": "prod/order-service/default/application.yaml"}]})"},
-                member<&T::name>("name", "The name of its gray releases; empty after a dry run"),
-                member<&T::phase>("status", "published: for all instances"), member<&T::configs>("configs"),
-                member<&T::revision>("revision", "The revision of its end; until then that of its start"),
-                member<&T::reason>("reason", "Why it waits, is paused, or was abandoned").if_set(),
-                member<&T::ended_by>("ended_by", "The user or access key that has abandoned it, or system").if_set());
+      member<&T::name>("name", "The name of its gray releases; empty after a dry run"),
+      member<&T::phase>("status", "published: for all instances"), member<&T::configs>("configs"),
+      member<&T::revision>("revision", "The revision in which it ended; until then, the one in which it started"),
+      member<&T::reason>("reason", "Why it waits, is paused, or was abandoned").if_set(),
+      member<&T::ended_by>("ended_by", "The user or access key that has abandoned it, or system").if_set());
 }
 
 Record describe(Of<RolloutName> of) {

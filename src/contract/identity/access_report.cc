@@ -6,8 +6,8 @@ Record describe(Of<AccessQuery> of) {
   using T = AccessQuery;
   return record(of, {}, application_in_path<&T::application>(), environment_filter<&T::environment>(),
                 in_query<&T::config>("config",
-                                     "For the configs with this name: a team can own one of the shared application. "
-                                     "Absent: the permissions that hold for all configs",
+                                     "Only configs with this name, since a team can own a config of the shared "
+                                     "application. Absent: the permissions that apply to all configs",
                                      R"("database.yaml")"),
                 flat<&T::page>());
 }
@@ -37,14 +37,13 @@ Record describe(Of<AccessEntry> of) {
                       {"source": "group", "team": "sales", "group": "sales-developers",
                        "grant": {"role": "viewer", "environment": "", "application": "", "team": "sales"}}]})"},
       member<&T::kind>("kind",
-                       "anonymous: all callers, by anonymous_read of the application or the setting "
-                       "security.anonymous_read. group: its members, also "
-                       "before their first login")
+                       "anonymous: all callers, through anonymous_read of the application or the setting "
+                       "security.anonymous_read. group: its members, even before their first login")
           .schema(R"({"enum": ["anonymous", "user", "group", "access_key"]})"),
       member<&T::name>("name", "As in audit records"),
       member<&T::description>("description", "The display name of a user, or the description of an access key")
           .if_set(),
-      member<&T::created_by>("created_by", "Of an access key").if_set(),
+      member<&T::created_by>("created_by", "For an access key: who created it").if_set(),
       member<&T::read>("read", "The environments in which it reads configs"),
       member<&T::reveal>("reveal", "Those in which it also reads secret configs and encrypted values"),
       member<&T::publish>("publish", "Those in which it publishes, within their rules"),

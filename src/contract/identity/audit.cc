@@ -53,9 +53,9 @@ Record describe(Of<AuditRecord> of) {
        .description = "A record of the audit log. It contains no secrets and no contents of configs."},
       member<&T::id>("id", "Increases by one for each record, except at a restore"), member<&T::time>("time"),
       member<&T::actor>("actor", "A user, key:<id>, system, or anonymous"),
-      member<&T::node>("node",
-                       "The node that has made the record. \"1 for site-a\": the observer site-a has forwarded the "
-                       "request to node 1")
+      member<&T::node>(
+          "node",
+          "The node that created the record. \"1 for site-a\": the observer site-a forwarded the request to node 1")
           .if_set(),
       member<&T::address>("address", "The address of the client"), member<&T::request_id>("request_id"),
       member<&T::action>("action").as(with_schema<std::string, audit_action_schema>()),
@@ -69,7 +69,7 @@ Record describe(Of<AuditRecord> of) {
       member<&T::after>("after", "The values after the change, or the version that was revealed")
           .if_set()
           .as(audited_values_type()),
-      member<&T::count>("count", "The number of equal requests within a short time that this record combines")
+      member<&T::count>("count", "The number of identical requests within a short time that this record combines")
           .if_set()
           .as(audit_count_type())
           .schema(R"({"minimum": 2})"),
@@ -88,8 +88,8 @@ Record describe(Of<AuditFilter> of) {
       of, {}, in_query<&T::actor>("actor", "Only records of this actor", R"("zhang")"),
       in_query<&T::action>("action", "Only this action", R"("config.publish")"),
       in_query<&T::target>("target",
-                           "Only records of this target and everything within it: prod/order-service "
-                           "includes its configs. For a config name, its beginning is sufficient.",
+                           "Only records of this target and everything within it: prod/order-service includes its "
+                           "configs. For a config name, a prefix is enough.",
                            R"("prod/order-service")"),
       in_query<&T::outcome>("outcome", "done, or an error code", R"("permission_denied")"),
       in_query<&T::from>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),

@@ -24,7 +24,8 @@ Record describe(Of<AccessKey> of) {
   using T = AccessKey;
   return record(
       of, {}, member<&T::id>("id", "The public part of the access key").schema(R"({"pattern": "^ck_"})"),
-      member<&T::name>("name", "History and audit records call the access key key:NAME:ID; without a name key:ID")
+      member<&T::name>("name",
+                       "History and audit records show the access key as key:NAME:ID, or as key:ID if it has no name")
           .if_set(),
       member<&T::applications>("applications",
                                "The applications for which the access key is valid; empty: all applications"),
@@ -60,10 +61,10 @@ Record describe(Of<WorkloadRule> of) {
        .description = "The tokens of pods or CI jobs that are accepted in place of an access key without a secret",
        .example = R"({"issuer": "github", "claims": {"repository": ["acme/shop"], "ref": ["refs/tags/*"]}})"},
       member<&T::issuer>("issuer", "Its name in the setting workloads.issuers"),
-      member<&T::claims>("claims",
-                         "A token needs one of the values in each claim. A value may contain one *; in the claim that "
-                         "names the owner, only as /* at the end. Nested "
-                         "claims have their path as name: kubernetes.io/namespace"));
+      member<&T::claims>(
+          "claims",
+          "A token needs one of the values in each claim. A value may contain one *; in the claim that names the "
+          "owner, only as /* at the end. Nested claims are named by their path: kubernetes.io/namespace"));
 }
 
 Record describe(Of<ShownKey> of) {
@@ -79,10 +80,11 @@ Record describe(Of<ShownKey> of) {
                    "created": "2026-01-02T03:04:05.678Z"})"},
       flat<&T::key>(), member<&T::workload>("workload"),
       member<&T::last_used>("last_used",
-                            "In lists and dry runs: when a node last accepted it, to 30 seconds; absent: no use is "
-                            "known. A restart of a node can lose the uses of its last hour."),
+                            "In lists and dry runs: when a node last accepted it, accurate to 30 seconds; absent: no "
+                            "use is known. A restart of a node can lose the uses of its last hour."),
       member<&T::in_use>("in_use", "Present if it is valid, and its last use is less than 7 days ago").if_set(),
-      member<&T::missing_nodes>("missing_nodes", "Nodes that did not answer, and may know a later use").if_set(),
+      member<&T::missing_nodes>("missing_nodes", "Nodes that did not answer, and may know of a more recent use")
+          .if_set(),
       member<&T::replace>("replace",
                           "Why it should be replaced. creator_left: its creator may still use it, and is deleted, "
                           "disabled or no longer allowed to create it.")
@@ -124,8 +126,8 @@ Record describe(Of<KeyRequest> of) {
       member<&T::apollo_secret>(
           "apollo_secret",
           "The secret of an access key in Apollo, in place of a new one. It signs requests of Apollo's clients, and is "
-          "no bearer token. For administrators; needs one application and an environment. If they have an access key "
-          "with this secret, that one is returned, even if it is revoked.")
+          "not a bearer token. For administrators; needs one application and an environment. If they have an access "
+          "key with this secret, that one is returned, even if it is revoked.")
           .schema(R"({"format": "password"})"),
       member<&T::workload>("workload")));
 }

@@ -60,8 +60,8 @@ inline constexpr Operation<PageRequest, Page<ShownKey>> kListKeys{
      .summary = "List access keys",
      .accepts = kConsistency,
      .successes = {{{200,
-                     "For administrators and auditors the access keys of their scope, with the role keys the own ones; "
-                     "by ID"}}}}};
+                     "The access keys, by ID. Administrators and auditors see those in their scope; users with the "
+                     "role keys see their own"}}}}};
 
 inline constexpr Operation<KeyRequest, CreatedKey> kCreateKey{
     {.method = Method::post,

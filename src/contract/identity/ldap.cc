@@ -28,7 +28,7 @@ Record describe(Of<LdapCheck> of) {
                    {"name": "entry", "found": "uid=zhang,ou=people,dc=example,dc=com"}],
                    "groups": ["cn=shop,ou=groups,dc=example,dc=com"], "grants": []})"},
                 member<&T::can_log_in>("can_log_in", "Whether the right password would log the person in"),
-                member<&T::steps>("steps"), member<&T::groups>("groups", "In the spelling that teams use"),
+                member<&T::steps>("steps"), member<&T::groups>("groups", "The group names, as teams spell them"),
                 member<&T::grants>("grants", "The roles that the person would have, also through teams"));
 }
 

@@ -63,20 +63,20 @@ Record describe(Of<SsoProvider> of) {
 
 Record describe(Of<ConsoleSession> of) {
   using T = ConsoleSession;
-  return record(
-      of, {.name = "Session", .example = R"({"user": {"name": "zhang", "display_name": "Zhang Wei",
+  return record(of, {.name = "Session", .example = R"({"user": {"name": "zhang", "display_name": "Zhang Wei",
                    "expires_at": "2026-01-02T03:04:05.678Z", "grants": [{"role": "publisher",
                    "environment": "prod", "application": "order-service", "team": ""}]}, "password": true,
                    "sso": null, "version": "1.0.0"})"},
-      member<&T::user>("user", "The current user; null without a login").or_null(),
-      member<&T::password>("password", "Whether login with a password is available"),
-      member<&T::sso>("sso", "The provider for single sign-on; null if there is none").or_null(),
-      member<&T::version>("version", "The version of the node"),
-      member<&T::shared_application>(
-          "shared_application", "The name of the shared application; absent if there is none, or if a login is missing")
-          .if_set(),
-      member<&T::development>("development", "The setting app_env is development").if_set(),
-      member<&T::ldap>("ldap", "People log in with an LDAP directory; absent without a login").if_set());
+                member<&T::user>("user", "The current user; null without a login").or_null(),
+                member<&T::password>("password", "Whether login with a password is available"),
+                member<&T::sso>("sso", "The provider for single sign-on; null if there is none").or_null(),
+                member<&T::version>("version", "The version of the node"),
+                member<&T::shared_application>(
+                    "shared_application",
+                    "The name of the shared application; absent if there is none, or if the caller is not logged in")
+                    .if_set(),
+                member<&T::development>("development", "The setting app_env is development").if_set(),
+                member<&T::ldap>("ldap", "People log in with an LDAP directory; absent without a login").if_set());
 }
 
 Record describe(Of<FromConsole> of) {

@@ -13,7 +13,7 @@ Record describe(Of<TeamRules> of) {
   using T = TeamRules;
   return record(of, {.name = "TeamRules", .description = "What a team requires in addition to an environment"},
                 member<&T::environment>("environment"),
-                member<&T::approvals>("approvals", "The number of approvals that a change needs at least").if_set(),
+                member<&T::approvals>("approvals", "The minimum number of approvals that a change needs").if_set(),
                 member<&T::freezes>("freezes").if_set(), member<&T::steps>("steps"));
 }
 
@@ -33,10 +33,10 @@ Record describe(Of<ShownTeam> of) {
                    "rules": [{"environment": "prod", "approvals": 2}], "created": "2026-01-02T03:04:05.678Z",
                    "applications": ["order-service"]})"},
                 base<Team>(of), member<&T::applications>("applications", "Those that the caller may see"),
-                member<&T::dependents>("dependents",
-                                       "What depends on the roles that users lose, and the own roles that they keep; "
-                                       "only in the response to a change of members or roles. Its dry run returns them "
-                                       "with the status 200")
+                member<&T::dependents>(
+                    "dependents",
+                    "What depends on the roles that users lose, and the directly granted roles that they keep; only in "
+                    "the response to a change of members or roles. Its dry run returns them with the status 200")
                     .if_set());
 }
 
@@ -63,7 +63,8 @@ Record describe(Of<TeamMemberRequest> of) {
        .description = "Either a user or a group",
        .example = R"({"user": "zhang", "admin": true})"},
       flat<&T::team>(), member<&T::user>("user", "A user that exists").if_set(),
-      member<&T::group>("group", "A group of the directory or the provider, as `groups` of its users has it").if_set(),
+      member<&T::group>("group", "A group of the directory or the provider, as it appears in its users' `groups`")
+          .if_set(),
       member<&T::admin>("admin", "Runs the team; ignored in a removal").if_set());
 }
 
@@ -83,7 +84,7 @@ Record describe(Of<TeamRulesChange> of) {
   return record(
       of, {.name = "TeamRulesChange", .description = "Absent members stay unchanged", .example = R"({"approvals": 2})"},
       flat<&T::team>(), environment_in_path<&T::environment>(),
-      member<&T::approvals>("approvals", "The number of approvals that a change needs at least; 0: none")
+      member<&T::approvals>("approvals", "The minimum number of approvals that a change needs; 0: none")
           .schema(R"({"maximum": 10})"),
       member<&T::freezes>("freezes", "Replaces all freeze times of the team; []: none"),
       member<&T::more_freezes>("add_freezes", "Freeze times to add").if_set(),

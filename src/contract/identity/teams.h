@@ -108,7 +108,8 @@ inline constexpr Operation<TeamMemberRequest, ShownTeam> kAddTeamMember{
      .id = "addTeamMember",
      .tag = "Identity",
      .summary = "Add a user or a group to a team",
-     .description = "For a member, it changes `admin`. The caller must be allowed to grant each role of the team.",
+     .description =
+         "For an existing member, this updates `admin`. The caller must be allowed to grant each role of the team.",
      .accepts = kChange,
      .successes = {{{200, "The team"}}},
      .further_errors = {404}}};

@@ -16,8 +16,9 @@ Record describe(Of<User> of) {
   return record(
       of, {}, member<&T::name>("name"), member<&T::display_name>("display_name"), hidden<&T::password_hash>(),
       member<&T::disabled>("disabled", "A disabled user cannot log in, and the user's tokens are invalid"),
-      member<&T::grants>("grants", "The user's own; teams give more"), member<&T::created>("created"),
-      hidden<&T::token_epoch>(), hidden<&T::password_reset>(), hidden<&T::revision>(), hidden<&T::account>(),
+      member<&T::grants>("grants", "The roles granted directly to the user; teams can add more"),
+      member<&T::created>("created"), hidden<&T::token_epoch>(), hidden<&T::password_reset>(), hidden<&T::revision>(),
+      hidden<&T::account>(),
       member<&T::disabled_by_directory>(
           "disabled_by_directory",
           "Present if the user is disabled because the account in the LDAP directory is deleted, disabled or expired")

@@ -58,7 +58,7 @@ struct GrantRequest {
 Record describe(Of<GrantRequest>);
 
 inline constexpr std::string_view kAboutRolesOfOthers =
-    "Of other users, only those roles are shown that apply somewhere in what the caller administers.";
+    "For other users, the list shows only roles that overlap the scope that the caller administers.";
 
 inline constexpr Operation<PageRequest, Page<ShownUser>> kListUsers{{.path = "/v1/users",
                                                                      .id = "listUsers",

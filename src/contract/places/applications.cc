@@ -18,8 +18,8 @@ Record describe(Of<Application> of) {
       member<&T::description>("description"), member<&T::created>("created"),
       member<&T::readers>("readers", kAboutReaders).if_set(),
       member<&T::config_teams>("config_teams",
-                               "Of the shared application: for the name of a config, the team that owns it. Roles for "
-                               "that team allow changes of the config, and its rules apply to them")
+                               "Shared application only: maps a config name to the team that owns it. Roles for that "
+                               "team allow changes to the config, and the team's rules apply to those changes")
           .if_set(),
       member<&T::anonymous_read>("anonymous_read",
                                  "The environments in which all callers read its configs, except secret ones")
@@ -41,8 +41,8 @@ Record describe(Of<ApplicationChange> of) {
       member<&T::team>("team", R"(A team that exists; "": none. The caller must administer the old and the new one)"),
       member<&T::description>("description"), member<&T::readers>("readers", kAboutReaders),
       member<&T::config_teams>("config_teams",
-                               "Only for the shared application: for the name of a config, the team that "
-                               "owns it; an empty text: none. Other configs keep their teams"),
+                               "Shared application only: maps a config name to the team that owns it; an empty string: "
+                               "none. Other configs keep their teams"),
       member<&T::anonymous_read>("anonymous_read",
                                  "For an environment: whether its configs there can be read without a credential, "
                                  "except secret ones. Other environments stay unchanged"));
@@ -64,9 +64,11 @@ Record describe(Of<DeletedApplication> of) {
   using T = DeletedApplication;
   return record(
       of, {.name = "DeletedApplication", .example = R"({"name": "order-service", "revision": 50})"},
-      member<&T::name>("name"), member<&T::revision>("revision", "Of the commit; of a preview: for `previewed`"),
-      member<&T::dependents>("dependents", "An access key for several applications ends only for this one").if_set(),
-      member<&T::in_use>("in_use", "Only of a preview: the configs that instances would lose").if_set(),
+      member<&T::name>("name"),
+      member<&T::revision>("revision", "The revision of the commit; in a preview, the value to pass as `previewed`"),
+      member<&T::dependents>("dependents", "An access key for several applications loses access only to this one")
+          .if_set(),
+      member<&T::in_use>("in_use", "Only in a preview: the configs that instances would lose").if_set(),
       member<&T::may_have_more_instances>("may_have_more_instances", "A node has not answered, or has just started")
           .if_set());
 }

@@ -19,8 +19,8 @@ Record describe(Of<FreezeMembers> of) {
   return record(
       of,
       {.name = "Freeze",
-       .description = "A time in which published configs of an environment cannot be changed: a single one "
-                      "(from, until), or a weekly one (weekly, zone)"},
+       .description = "A period in which published configs of an environment cannot be changed: one-off (from, until), "
+                      "or weekly (weekly, zone)"},
       member<&T::from>("from"), member<&T::until>("until"), member<&T::weekly>("weekly", "Fri 16:00-Mon 08:00"),
       member<&T::zone>("zone", "The time zone of weekly: Europe/Berlin"), member<&T::reason>("reason").defaulted());
 }
@@ -37,8 +37,8 @@ Record describe(Of<RequiredStepsMembers> of) {
   return record(of,
                 {.description = "The steps in which each change of a published config is rolled out. Without instances "
                                 "and percents: 1 instance, 10, 50 and 100 %"},
-                member<&T::instances>("instances", "The first step is so many instances").if_set(),
-                member<&T::percents>("percents", "The percentages of the further steps").if_set(),
+                member<&T::instances>("instances", "The number of instances in the first step").if_set(),
+                member<&T::percents>("percents", "The percentages of the following steps").if_set(),
                 member<&T::every>("every", "The duration of each step; default: 1m").if_set());
 }
 
@@ -177,7 +177,7 @@ Record describe(Of<CopiedEnvironment> of) {
   return record(
       of, {.name = "CopiedEnvironment", .example = R"({"revision": 50,
                    "configs": ["qa/order-service/default/application.yaml"], "with_gray_releases": []})"},
-      member<&T::revision>("revision", "Of the commit; of a preview: for `previewed`"),
+      member<&T::revision>("revision", "The revision of the commit; in a preview, the value to pass as `previewed`"),
       member<&T::configs>("configs", "The addresses of the copies"),
       member<&T::with_gray_releases>("with_gray_releases", "Configs of the source whose gray releases are not copied"));
 }

@@ -107,7 +107,7 @@ inline constexpr Operation<SchemaToPut, SavedSchema> kPutSchema{
      .id = "putSchema",
      .tag = "Configs",
      .summary = "Save a JSON Schema for all configs whose addresses match a pattern",
-     .description = "A config must satisfy all schemas whose patterns match its address, with every way of publishing. "
+     .description = "A config must satisfy all schemas whose patterns match its address, however it is published. "
                     "Published configs are not changed; the response lists those that violate the schema. Requires "
                     "`manage_applications` for everything that the pattern covers.",
      .accepts = kIdempotencyKey,
