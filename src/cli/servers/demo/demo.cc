@@ -41,13 +41,13 @@ std::string welcome_text(const std::string& console, const Path& variables) {
          translated(
              "Things to try:\n"
              "  1. Publish a bad value, retries: -1, for petclinic-gateway in staging. One instance refuses it,\n"
-             "     and the others never get it. Then publish retries: 3, and watch it reach all in steps.\n"
-             "  2. Review and publish the change request that waits for you.\n"
+             "     and the others never get it. Then publish retries: 3, and watch it roll out in steps.\n"
+             "  2. Review and publish the change request that is waiting for you.\n"
              "  3. Promote or abandon the gray release of petclinic-gateway in prod.\n"
              "  4. Roll back one of the recent changes.") +
-         "\n\n" + translated("To use the command line, in another terminal:") +
+         "\n\n" + translated("To use the command line, run this in another terminal:") +
          fmt::format("\n  source {}\n  config-center list prod\n\n", deploy::shell_word(variables.string())) +
-         translated("Ctrl-C ends the demo and deletes its data. Until then, the instances report here what they get.") +
+         translated("Ctrl-C ends the demo and deletes its data. Changes that the instances receive appear below.") +
          "\n";
 }
 
