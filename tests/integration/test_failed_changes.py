@@ -96,7 +96,7 @@ def test_mark_by_anonymous_instances_is_not_conclusive(node, admin, cli, app, ke
     with three_instances(node, admin, app, key, Refuses(), anonymous=True) as fleet:
         admin.publish(key, content("bad"))
         assert failed_change(admin, app, fleet)["failure"]["inconclusive"]
-    assert "inconclusive" in chat("found that instances fail")[-1]
+    assert "inconclusive" in chat("found that instances are failing")[-1]
     assert "inconclusive" in cli("history", f"prod/{app}").stdout
 
 

@@ -118,13 +118,14 @@ Lines failure_lines(const AuditRecord& record, Language language) {
   Lines lines;
   if (details.contains("inconclusive")) {
     lines.emplace_back(chinese ? "证据不充分：它来自匿名调用方，或者仅来自使用该共享配置的一个应用"
-                               : "inconclusive: the evidence comes from anonymous callers, or from one application "
-                                 "alone about a shared config");
+                               : "inconclusive: the evidence comes from anonymous callers or, for a shared config, "
+                                 "from only one application");
   }
   const std::string version = value_text(details.at("version"), language);
   const std::string command = "config-center rollback --revision " + value_text(details.at("revision"), language);
-  lines.push_back(chinese ? fmt::format("版本 {} 不会自动回滚。回滚命令：{}", version, command)
-                          : fmt::format("release {} is not rolled back automatically. To do so: {}", version, command));
+  lines.push_back(
+      chinese ? fmt::format("版本 {} 不会自动回滚。回滚命令：{}", version, command)
+              : fmt::format("release {} is not rolled back automatically. To roll it back: {}", version, command));
   return lines;
 }
 

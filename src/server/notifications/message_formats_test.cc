@@ -79,7 +79,7 @@ Text text_of_leader(const std::string& action, const json::object& after, Langua
 TEST(Forms, SayThatAReleaseHasFailedAndHowToRollItBack) {
   json::object after{{"version", 7}, {"revision", 42}, {"reason", "shop-1 refused it"}};
   const Entry entry = text_of_leader("release.fail", after, Language::english).entries.at(0);
-  EXPECT_EQ(entry.sentence, "system found that instances fail with prod/shop/default/a.yaml");
+  EXPECT_EQ(entry.sentence, "system found that instances are failing with prod/shop/default/a.yaml");
   EXPECT_EQ(entry.comment, "shop-1 refused it");
   EXPECT_THAT(entry.details, ElementsAre(HasSubstr("config-center rollback --revision 42")));
   EXPECT_EQ(entry.url, "https://config.example.com/console/?environment=prod&application=shop");
