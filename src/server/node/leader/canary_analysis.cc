@@ -237,12 +237,15 @@ void CanaryAnalysis::forget_interrupted_reads() {
     for (const Track* const track : cohort.witnesses) {
       const Instance& each = track->last;
       if (!each.is_waiter || track->is_lost) continue;
+      const End* const end = track->ends.empty() ? nullptr : &track->ends.back();
+      const bool has_restarted = end != nullptr && end->is_exposed && !end->is_loss && end->at >= each.last_break;
       // `got` is the time of the first read that has reached a node, which can be after the break.
-      if (!has_content(*track) || each.last_break < each.got - each.pause || each.last_break > each.got + kQuiet) {
+      const bool was_reading = each.last_break >= each.got - each.pause && each.last_break <= each.got + kQuiet;
+      // With the content, a break may be a crash, and crashes must not excuse each other.
+      if (!has_content(*track) || (!was_reading && each.is_waiting && !has_restarted)) {
         other_breaks.push_back(each.last_break);
-      } else if (!track->ends.empty()) {
-        const End& end = track->ends.back();
-        if (end.is_exposed && !end.is_loss && end.at >= each.last_break) restarted.push_back(track);
+      } else if (was_reading && has_restarted) {
+        restarted.push_back(track);
       }
     }
     if (restarted.empty() || other_breaks.empty()) continue;

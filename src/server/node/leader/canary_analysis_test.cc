@@ -224,6 +224,23 @@ TEST_F(CanaryAnalysisTest, AFewBrokenWaitsExcuseNoRestarts) {
   EXPECT_TRUE(harm_);
 }
 
+TEST_F(CanaryAnalysisTest, CrashesDoNotExcuseEachOther) {
+  add(40);
+  pass(seconds(1));
+  for (std::size_t i = 0; i < 20; ++i)
+    give(i);
+  pass(milliseconds(2500));
+  for (std::size_t i = 0; i < 20; ++i) {
+    if (i == 13) pass(milliseconds(250));  // too late for an interrupted read
+    end(i);
+  }
+  pass(seconds(1));
+  for (std::size_t i = 0; i < 20; ++i)
+    restart(i);
+  pass(seconds(1));
+  EXPECT_TRUE(harm_);
+}
+
 TEST_F(CanaryAnalysisTest, BrokenWaitsOfAnotherCredentialExcuseNoRestart) {
   add(1);
   add(20, "key:liar");
