@@ -133,7 +133,8 @@ impl Engine {
     /// election while it installs a snapshot. So no election starts here before that.
     fn may_campaign(&self) -> bool {
         let log = &self.node.raft.raft_log;
-        log.last_index() == log.persisted || !keeps(Rule::NoTicksBeforePersisted)
+        // A requested snapshot can end where the log on disk does.
+        (log.last_index() == log.persisted && self.snapshot_being_written == 0) || !keeps(Rule::NoTicksBeforePersisted)
     }
 
     pub fn tick(&mut self) {
