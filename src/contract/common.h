@@ -51,7 +51,7 @@ auto application_filter() {
 }
 template <auto pointer>
 auto comment_in_query() {
-  return in_query<pointer>("comment", "The reason of the change, for the history", R"("raise pool size")")
+  return in_query<pointer>("comment", "The reason for the change, shown in the history", R"("raise pool size")")
       .schema(R"({"maxLength": 4096})");
 }
 template <auto pointer>

@@ -168,7 +168,8 @@ inline constexpr Operation<NewChangeRequest, ShownChangeRequest> kOpenChangeRequ
      .description = "The contents are validated as for publishing. Requires permission to edit drafts there.",
      .accepts = kChange | kPipeline,
      .successes = {{{201, "The change request is open; nothing is published"},
-                    {200, "A request with these contents was sent back, and stays so; or a pipeline has one open"}}},
+                    {200,
+                     "A request with these contents was sent back and is not reopened; or a pipeline has one open"}}},
      .further_errors = {404, 412}}};
 
 inline constexpr Operation<ChangeRequestNumber, ChangeRequestWithContent> kReadChangeRequest{

@@ -137,6 +137,6 @@ inline constexpr Operation<InstanceReport, Nothing> kReportInstance{
                     "header X-Config-Instance. The node keeps the report in memory: repeat it about once a minute.",
      .login = Login::unless_anonymous_read,
      .if_behind = IfBehind::answer,
-     .successes = {{{204, "The report is noted"}}}}};
+     .successes = {{{204, "The report was recorded"}}}}};
 
 }  // namespace cc::contract

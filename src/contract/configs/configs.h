@@ -15,8 +15,8 @@ inline constexpr std::string_view kConfigPath = "/v1/configs/{env}/{app}/{cluste
 // Parameters that drafts have, too.
 template <auto pointer>
 auto format_in_query() {
-  return in_query<pointer>("format", "The format of the body. Default: that of the config, otherwise that of its name",
-                           R"("yaml")");
+  return in_query<pointer>(
+      "format", "The format of the body. Default: the config's format, or the one its name implies", R"("yaml")");
 }
 template <auto pointer>
 auto empty_in_query() {

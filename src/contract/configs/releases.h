@@ -164,7 +164,7 @@ inline constexpr Operation<RevisionWait, NewestRevision> kWatchRevisions{
      .accepts = kConsistency,
      .successes = {{{200,
                      "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, "
-                     "users and access keys. After the time: the value of after"}}},
+                     "users and access keys. On timeout: the value of after"}}},
      .never = {403}}};
 
 inline constexpr Operation<OfRevision, RevisionChanges> kReadRevision{

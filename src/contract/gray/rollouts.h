@@ -17,7 +17,7 @@ template <auto pointer>
 auto rollout_member() {
   return member<pointer>("rollout",
                          "With status 202: the environment requires steps, so the configs that are named here are not "
-                         "published yet. GET /v1/rollouts/{rollout} tells the outcome");
+                         "published yet. GET /v1/rollouts/{rollout} returns the outcome");
 }
 template <auto pointer>
 auto at_once_member() {
@@ -40,9 +40,10 @@ inline constexpr Operation<RolloutName, RolloutStatus> kReadRollout{
     {.path = "/v1/rollouts/{rollout}",
      .id = "readRollout",
      .tag = "Releases",
-     .summary = "Read the status of a rollout, also after its end",
-     .description = "Until its end, a rollout is a gray release of this name for each of its configs. An ended one is "
-                    "known as long as it is in the recent changes.",
+     .summary = "Read the status of a running or finished rollout",
+     .description =
+         "While it runs, a rollout is a gray release of this name for each of its configs. A finished one is "
+         "available as long as it is in the recent changes.",
      .accepts = kConsistency,
      .successes = {{{200, "The rollout, with those of its configs that the caller may read"}}},
      .further_errors = {404}}};

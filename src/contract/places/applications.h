@@ -87,8 +87,9 @@ inline constexpr Operation<ApplicationToDelete, DeletedApplication> kDeleteAppli
      .id = "deleteApplication",
      .tag = "Places",
      .summary = "Delete an application",
-     .description = "With its clusters, roles, access keys and subscriptions, in one revision. Its history is kept. A "
-                    "dry run with `with_configs` returns the preview, with status 200.",
+     .description =
+         "Also deletes its clusters, roles, access keys and subscriptions, in one revision. Its history is kept. A "
+         "dry run with `with_configs` returns the preview, with status 200.",
      .accepts = kChange | kEmergency,
      .successes = {{{200, "What was deleted, or would be deleted"}}},
      .further_errors = {404, 412}}};
