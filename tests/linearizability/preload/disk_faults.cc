@@ -302,10 +302,10 @@ EXPORT int posix_fallocate(int fd, off_t offset, off_t size) {
 }
 
 EXPORT int statvfs(const char* path, struct statvfs* info) noexcept {
-  const int fd = static_cast<int>(raw(SYS_openat, AT_FDCWD, address(path), O_PATH | O_CLOEXEC));
-  if (fd < 0) return static_cast<int>(with_errno(fd));
+  const int fd = open(path, O_PATH | O_CLOEXEC);  // not raw(): the thread sanitizer must see the new descriptor
+  if (fd < 0) return -1;
   const int result = file_system(fstatvfs(fd, info), info);
-  raw(SYS_close, fd);
+  close(fd);
   return result;
 }
 
