@@ -129,6 +129,10 @@ std::vector<http::Server*> IoThread::api_servers() const {
 }
 
 IoThread::~IoThread() {
+  join();
+}
+
+void IoThread::join() {
   io_.stop();
   if (thread_.joinable()) thread_.join();
 }

@@ -72,7 +72,7 @@ struct Shared {
 class IoThread {
  public:
   explicit IoThread(const Shared& shared);
-  ~IoThread();  // stops and joins the thread
+  ~IoThread();  // calls join()
 
   // Opens the listening sockets of the API and of the protocols with a separate port. Port 0 takes a free one. Call
   // it before run().
@@ -113,6 +113,8 @@ class IoThread {
   void begin_drain(std::chrono::milliseconds duration);
   // Thread-safe. Answers watchers, lets requests finish until `deadline`, then runs `stopped` on the I/O thread.
   void stop(Mono deadline, std::function<void()> stopped);
+  // Ends the thread, and waits for it. Work can still be posted, but never runs.
+  void join();
 
   struct Statistics {
     std::size_t watchers = 0, configs = 0;

@@ -137,8 +137,10 @@ struct Node::Impl {
     jobs.stop();
     workers.join();
     metrics_worker.join();
-    // The log sends commits to the I/O threads and answers on them, so they are destroyed last.
-    audit.reset();
+    audit.reset();  // its last proposals are answered on the I/O threads
+    // These threads use the log, and the log posts commits to them. So they end before it, and are destroyed after it.
+    for (const auto& thread : threads)
+      thread->join();
     log.reset();
     audit_file.reset();
     shared_limits.reset();
