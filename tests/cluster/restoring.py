@@ -1,5 +1,7 @@
 """Restores a cluster from a backup, as described in docs/operators/backup.md."""
 
+import json
+
 from command import Command
 from group import SECRETS
 
@@ -33,8 +35,10 @@ def go_back(command, group, file, numbers, tmp_path):
     """Stops all nodes and restores these; the revisions that they will be at."""
     for number in group.nodes:
         group[number].stop()
+    # The leader's own jobs can commit changes after the first node has stopped.
+    comparisons = [command.json("backup", "compare", file, "--data-dir", node.data) for node in group]
     since = tmp_path / "since.json"
-    since.write_text(command("backup", "compare", file, "--data-dir", group[1].data, "-o", "json").stdout)
+    since.write_text(json.dumps(max(comparisons, key=lambda each: (each["revision"], each["applied"]))))
     return {
         restore(command, group, number, file, "--since", since, "--replace")["restored_revision"] for number in numbers
     }
