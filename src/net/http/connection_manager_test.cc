@@ -131,7 +131,7 @@ TEST_F(HttpConnectionLimit, CountsSharedContentForItsLastOwner) {
   RawClient slow(port());
   ask_for(slow, "/shared");
   EXPECT_LT(usage.answers.used, kLarge);
-  asio::post(io, [this] { shared.reset(); });
+  asio::post(io, asio::use_future([this] { shared.reset(); })).get();
   wait_until([&] { return usage.answers.used >= kLarge; });
 }
 

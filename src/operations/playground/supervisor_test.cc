@@ -2,6 +2,8 @@
 
 #include <signal.h>
 
+#include <cstdio>
+
 #include <gtest/gtest.h>
 
 #include "base/async/wait_fixture.h"
@@ -89,6 +91,7 @@ TEST_F(SupervisorTest, ReportsTheSignalOfAKilledProcess) {
 }
 
 TEST_F(SupervisorTest, ShowsTheLastOutputOfAProcessThatKeepsFailing) {
+  std::fflush(stdout);  // with the thread sanitizer, _exit() in the child would print what is buffered
   Component missing = component("missing", "");
   missing.arguments = {"/nowhere/program"};
   Supervisor supervisor(clock, folder.path(), {component("bad", "echo one; echo; echo two; echo; exit 3"), missing});
