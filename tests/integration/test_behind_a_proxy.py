@@ -19,13 +19,14 @@ from client import Client, config, log_in
 from command import Command
 from fleet_clients import Apollo
 from nacos_grpc import NacosGrpc
-from node import ADMIN_PASSWORD, Node, StartFailed, free_port, wait_until
+from node import ADMIN_PASSWORD, BINARY, Node, StartFailed, free_port, wait_until
 from ports import Ports
 
 KEY = "dev/shop/default/application.properties"
 TRUSTED, STRANGER = ("127.0.0.5", 0), ("127.0.0.6", 0)
 PROXY_HEADERS = {"Host": "nodes", "X-Forwarded-Host": "example.com:8443", "X-Forwarded-Proto": "https"}
 CONSOLE = {"X-Requested-With": "config-center-console"}
+needs_console = pytest.mark.needs("a build with the console", pathlib.Path(BINARY).with_name("console").is_dir)
 
 
 def start(folder, **settings):
@@ -130,12 +131,14 @@ def test_only_a_trusted_proxy_can_name_host_and_path(node):
     assert homepage(client_from(node, STRANGER), **headers) == "https://nodes/apollo/dev/"
 
 
+@needs_console
 @pytest.mark.parametrize("prefix", ["//example.org", "https://example.org", "/a/../b", "/a; Domain=b", '/"a'])
 def test_prefix_that_is_no_plain_path_is_ignored(node, prefix):
     answer = client_from(node, TRUSTED).get("/", headers={"X-Forwarded-Prefix": prefix}, expect=302)
     assert answer.headers["Location"] == "console/"
 
 
+@needs_console
 @pytest.mark.parametrize("left", ["", "/tools/config"])
 def test_setting_names_the_url_whether_or_not_the_proxy_removes_its_path(below_a_path, left):
     client = client_from(below_a_path, token=below_a_path.token)
