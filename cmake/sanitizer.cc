@@ -14,9 +14,11 @@ extern "C" const char* __asan_default_options() {
   return "handle_sigill=1";
 }
 
-// libarchive reads file times with mktime(), whose lock in libc the sanitizer does not see.
+// libarchive reads file times with mktime(), whose lock in libc the sanitizer does not see. Nor does it see the
+// atomic reference counts of OpenSSL, by which the last connection frees a certificate that was read before its
+// renewal.
 extern "C" const char* __tsan_default_suppressions() {
-  return "race:tzset_internal\n";
+  return "race:tzset_internal\nrace:cc::certificate_info\n";
 }
 
 // libpqxx 6 leaks the result of a statement whose

@@ -128,6 +128,7 @@ def time_of_io_thread(node, access_key, request):
     return min(times)
 
 
+@pytest.mark.release
 @pytest.mark.parametrize("name", sorted(CHEAP))
 def test_cheap_request_takes_the_time_of_a_few_small_reads(node, access_key, name):
     small = time_of_io_thread(node, access_key, ("GET", f"/v1/kv/{FOLDER}small.yaml", None))
