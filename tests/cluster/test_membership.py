@@ -1,6 +1,8 @@
 """Adds and removes nodes while the cluster is used, with the commands that operators use."""
 
 import time
+from contextlib import closing
+from http.client import HTTPConnection
 
 import pytest
 
@@ -74,6 +76,22 @@ def test_adds_and_removes_nodes_under_load(make_group, cluster, seed):
         workload.stopping.set()
     workload.stop()
     judge(group, workload)
+
+
+def test_change_can_be_retried_at_a_node_that_learns_late_that_it_is_an_observer(make_group, cluster):
+    group = make_group()
+    leader = group.wait_leader()
+    late = next(node for node in group if node.number != leader)
+    publish(group, late.number, "as a voter")
+    late.pause()
+    cluster(group, leader, "demote", late.number)
+    time.sleep(4 * ELECTION_TIMEOUT / 1000)  # for three of them, the leader still accepts its commands
+    with closing(HTTPConnection(late.host, late.port, timeout=60)) as connection:
+        connection.request("PUT", config(KEY), b"unaware", {"Authorization": f"Bearer {group.token}"})
+        late.resume()
+        answer = connection.getresponse()
+        assert answer.status in (200, 201, 503), answer.read()
+    wait_until(lambda: group.client(late.number).put(config(KEY), b"aware").status in (200, 201), "it forwards changes")
 
 
 def test_observer_does_not_vote(make_group, cluster):

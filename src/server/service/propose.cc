@@ -20,6 +20,7 @@
 #include "server/service/on_worker.h"
 #include "server/service/secrets/open_secrets.h"
 #include "store/proto/command.pb.h"
+#include "store/state/apply/errors.h"
 #include "store/state/command_version.h"
 #include "store/state/errors.h"
 #include "store/state/refusal.h"
@@ -36,6 +37,9 @@ Error not_answered(Error error, std::string_view idempotency_key) {
 Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view idempotency_key) {
   if (!answer) {
     Error error = std::move(answer).error();
+    // An observer forwards requests. So this node did not know yet that it is one, and the next attempt can succeed.
+    if (error.is<errors::CommandNotFromObserver>())
+      error = fail(errors::NodeMayBeBehind{}, std::move(error.details)).error();
     const bool refused = error.code != Code::unavailable && error.code != Code::timeout;
     return fail(refused ? std::move(error) : not_answered(std::move(error), idempotency_key));
   }
