@@ -59,7 +59,7 @@ void PeerDiscovery::correct_members(RaftNode& raft) {
       if (info->formed && has_connected(member.id)) continue;  // refuse_replaced()
       const NodeId node = member.node;
       if (!raft.replace_folder(node, info->member)) continue;  // the leader has just been elected
-      log.info("a node returned with a new data folder; it votes when it has caught up", {{"node", node.text()}});
+      log.info("a node has a new data folder, and is catching up", {{"node", node.text()}});
       return;
     }
     if (const std::string& site = self ? options_.site : info->site; leads && site != member.site) {
