@@ -31,14 +31,18 @@ def restore(command, group, number, file, *more):
     )
 
 
+def newest_of(comparisons):
+    """Of `backup compare` on stopped nodes: the leader's own jobs can commit changes after one has stopped."""
+    return max(comparisons, key=lambda each: (each["revision"], each["applied"]))
+
+
 def go_back(command, group, file, numbers, tmp_path):
     """Stops all nodes and restores these; the revisions that they will be at."""
     for number in group.nodes:
         group[number].stop()
-    # The leader's own jobs can commit changes after the first node has stopped.
     comparisons = [command.json("backup", "compare", file, "--data-dir", node.data) for node in group]
     since = tmp_path / "since.json"
-    since.write_text(json.dumps(max(comparisons, key=lambda each: (each["revision"], each["applied"]))))
+    since.write_text(json.dumps(newest_of(comparisons)))
     return {
         restore(command, group, number, file, "--since", since, "--replace")["restored_revision"] for number in numbers
     }

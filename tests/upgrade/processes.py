@@ -9,6 +9,7 @@ from group import Group
 from load_balancer import LoadBalancer
 from node import BINARY, free_port
 from released_data import TIMELESS
+from restoring import newest_of
 
 OLD, NEW = previous_release.PROGRAM, BINARY
 VOTERS, OBSERVER = (1, 2, 3), 4
@@ -74,7 +75,7 @@ class Processes:
         """Returns the keys of the configs that `backup compare` has listed."""
         self.group.stop()
         comparisons = [self._at_node(self.group[each], NEW).json("backup", "compare", backup) for each in VOTERS]
-        newest = max(comparisons, key=lambda each: (each["revision"], each["applied"]))
+        newest = newest_of(comparisons)
         since = self._folder / "since.json"
         since.write_text(json.dumps(newest))
         self._move_data_away(self.group[OBSERVER])
