@@ -1,7 +1,7 @@
 // A change is watched: the picture of its steps and instances, the form that selects them, and the ends.
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
-import type { Page } from "playwright-core";
+import type { Locator, Page } from "playwright-core";
 
 import { violations } from "./axe.ts";
 import { useConsole } from "./console.ts";
@@ -61,6 +61,30 @@ test("Publish leads to the picture of the steps, with the instance that has the 
 
   await picture.getByRole("button", { name: "Pause" }).click();
   await steps.getByText("Paused").waitFor();
+});
+
+test("Pause and Abandon stop a rollout that has changed since the page showed it", async (t) => {
+  await requireSteps("1h");
+  const { key, path } = await running(t, "staging", "brake", 3);
+  const page = await console.open(path);
+  await publish(page, 6);
+  const picture = page.getByRole("region", { name: /^rollout-/ });
+  const stops = new RegExp(`/v1/gray/${key}\\?gray=`);
+  await page.route(stops, async (route) => {
+    const { search } = new URL(route.request().url());
+    for (const held of [true, false]) await node.ask("PUT", `gray/${key}${search}`, { held });
+    await route.continue();
+  });
+  async function succeeds(button: Locator) {
+    const [answer] = await Promise.all([page.waitForResponse(stops), button.click()]);
+    assert.ok(answer.ok(), `${answer.request().method()}: ${answer.status()}`);
+  }
+
+  await succeeds(picture.getByRole("button", { name: "Pause" }));
+  await picture.getByRole("list", { name: "Steps" }).getByText("Paused").waitFor();
+  await picture.getByRole("button", { name: "Abandon" }).click();
+  await succeeds(page.getByRole("dialog").getByRole("button", { name: "Abandon" }));
+  await picture.waitFor({ state: "detached" });
 });
 
 test("Roll back during a rollout abandons it, and keeps the published release", async (t) => {

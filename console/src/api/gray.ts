@@ -85,9 +85,14 @@ export const putGray = (
     }),
   );
 
-const of = (gray: Gray) => ({ path: parseKey(gray.key), query: { gray: gray.name }, header: still(gray) });
+const named = (gray: Gray) => ({ path: parseKey(gray.key), query: { gray: gray.name } });
+const of = (gray: Gray) => ({ ...named(gray), header: still(gray) });
 
 // It becomes the next version, for all instances.
 export const promoteGray = (gray: Gray) => ask(api.POST(path, { params: of(gray) }));
 
-export const abandonGray = (gray: Gray) => ask(api.DELETE(path, { params: of(gray) }));
+// The leader changes the revision with each step, which must not make a request to stop fail.
+export const pauseGray = (gray: Gray) => ask(api.PUT(path, { params: named(gray), body: { held: true } }));
+
+// The name of a rollout identifies its change. Any other gray release may have new content that the user has not seen.
+export const abandonGray = (gray: Gray) => ask(api.DELETE(path, { params: isRollout(gray) ? named(gray) : of(gray) }));

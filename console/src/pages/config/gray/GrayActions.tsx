@@ -2,7 +2,7 @@ import { useState } from "react";
 import { Button } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { abandonGray, awaitsPromotion, isRollout, promoteGray, putGray, type Gray } from "../../../api/gray";
+import { abandonGray, awaitsPromotion, isRollout, pauseGray, promoteGray, putGray, type Gray } from "../../../api/gray";
 import { inApplication, parseKey } from "../../../api/keys";
 import { useRules } from "../../../api/rules";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
@@ -29,7 +29,7 @@ export function GrayActions({ gray, withPromote = true }: { gray: Gray; withProm
   });
   const abandon = useMutation({ mutationFn: () => abandonGray(gray), onError: notifyFailed, onSettled: show });
   const hold = useMutation({
-    mutationFn: () => putGray(key, gray.name, gray, { held: !gray.held }),
+    mutationFn: () => (gray.held ? putGray(key, gray.name, gray, { held: false }) : pauseGray(gray)),
     onError: notifyFailed,
     onSettled: show,
   });
