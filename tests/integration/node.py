@@ -80,6 +80,8 @@ class Node:
         "maintenance_schedule_cron": NOT_DUE,
         "protocols_nacos": "false",
     }  # which listens on another port, 1000 higher; tests of it turn it on
+    if SANITIZER:
+        usual["server_timeout"] = f"{30 * SLOWNESS}s"
 
     def __init__(self, folder, flags=(), variables=None, admin_password=ADMIN_PASSWORD, **settings):
         self.folder = folder
