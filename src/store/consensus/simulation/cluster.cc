@@ -97,7 +97,7 @@ void Cluster::send(Node& from, Node& to, std::string bytes) {
     if (faults.loss > 0 && world.chance(faults.loss)) continue;
     const bool is_held = of_raft && world.chance(held);
     std::uint64_t arrives = sent + 1 + world.random(is_held ? 30 * kStepsOfATimeout : faults.max_delay);
-    if (!is_held && (!of_raft || faults.bytes_in_a_step != 0)) {
+    if (!is_held && (!of_raft || keeps_order || faults.bytes_in_a_step != 0)) {
       std::uint64_t& last = links_[{from.number, to.number}].last_arrival;
       last = arrives = std::max(arrives, last);
       if (arrives > from.clock.step() + 1 + NetworkFaults().max_delay) disturbed_at_ = std::max(disturbed_at_, arrives);

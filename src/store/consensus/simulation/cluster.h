@@ -46,6 +46,8 @@ class Cluster {
     friend bool operator==(const NetworkFaults&, const NetworkFaults&) = default;
   } faults;
   double held = 0.03;  // messages that arrive much later, or at a bad time: while the receiver writes a snapshot
+  // Messages of raft-rs do not overtake each other, as on a connection that stays open.
+  bool keeps_order = false;
 
  private:
   friend class Node;

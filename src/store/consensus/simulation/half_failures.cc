@@ -111,11 +111,15 @@ class Trial {
     expect_no_election("a large change crosses thin links");
   }
 
+  // The leader announces the commit once, and is then silent. A follower that misses it may refuse changes meanwhile
+  // (decision 0063). Reordering would cause that, but an open connection does not reorder.
   void change_takes_long_to_apply() {
+    cluster_.keeps_order = true;
     if (!changes_within(15 * kStepsOfATimeout, cluster_.random_node(), fmt::format("{} {}", kLongCommand, world_.step)))
       throw Violation{"a change that takes long to apply does not succeed"};
     cluster_.run(8 * kStepsOfATimeout);
     expect_no_election("a change takes long to apply");
+    cluster_.keeps_order = false;
   }
 
  private:
