@@ -9,6 +9,7 @@ import base64
 import io
 import itertools
 import json
+import os
 import re
 import socket
 import zipfile
@@ -196,6 +197,9 @@ class Twin:
         text = re.sub(
             rf"""(Timeline', '|cluster_id": ?"|timeline": ?"|connectionId": ")[^'"]*|:{self.node.port}\b""", "", text
         )
+        # An instance is lost some seconds after its last wait, which can be between the requests to the two nodes.
+        text = text.replace('"state":"lost"', '"state":"running"')
+        text = re.sub(r'"running":(\d+),"lost":(\d+)', lambda found: f'"running":{int(found[1]) + int(found[2])}', text)
         if '"actor":' in text:
             text = re.sub(r'"(id|request_id|node)":[^,]*', "", text)
         # Checksums of encrypted values differ, as the encryption keys do. Those of decrypted ones come with the values.
@@ -232,7 +236,10 @@ def differences(twins):
 
 
 def described(route, sent, answers):
-    return f"{' '.join(route)} {sent}\n  first:  {answers[0][0][:2000]}\n  second: {answers[1][0][:2000]}"
+    """With the text around the first difference."""
+    at = len(os.path.commonprefix([text for text, _ in answers]))
+    first, second = (text[max(0, at - 200) : at + 400] for text, _ in answers)
+    return f"{' '.join(route)} {sent}\n  first:  {first}\n  second: {second}"
 
 
 @pytest.fixture(scope="module", params=["configs", "values"])
