@@ -97,6 +97,8 @@ class Settling {
     Index committed = 0;  // on a leader that has committed an entry of its own term; otherwise 0
     bool slow = false, stalled = false;
     WorkTimes times{};
+
+    bool has_open_log() const { return delivered != 0; }  // as the others see it in the reports
   };
   // In each turn, and at least twelve times in a lease: renews the lease, settles entries, and sends reports.
   void run(const Situation& situation, Mono now);

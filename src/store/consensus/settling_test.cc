@@ -25,7 +25,7 @@ class TwoSites : public testing::Test {
     std::shared_ptr<SettledIndex> settled = std::make_shared<SettledIndex>([] {});
     std::optional<Settling> settling;
     Index delivered = 1;
-    bool hangs = false, slow = false;
+    bool hangs = false, slow = false, closed = false;
     std::chrono::milliseconds link{1};  // what this node adds to the time of each message from or to it
     std::chrono::milliseconds disk{0};  // further delay of entries
     std::deque<std::pair<Mono, Index>> entries;
@@ -90,6 +90,10 @@ class TwoSites : public testing::Test {
   void run(std::size_t self) {
     Simulated& node = nodes[self];
     const Mono now = clock.now();
+    if (node.closed) {  // as in Replica, messages are dropped
+      node.arrived.clear();
+      return node.settling->run({}, now);
+    }
     for (; !node.entries.empty() && node.entries.front().first <= now; node.entries.pop_front())
       node.delivered = node.entries.front().second;
     for (const auto& [from, report] : std::exchange(node.arrived, {}))
@@ -165,6 +169,27 @@ TEST_F(TwoSites, DoesNotWaitForAClosedConnection) {
   pass(5ms);
   nodes[0].settling->connection_lost(name(2));
   EXPECT_LE(time_to_tell(0), 5ms);
+}
+
+TEST_F(TwoSites, NodeThatReopensItsLogIsNotCurrentWithoutWhatWasSettledMeanwhile) {
+  nodes[2].disk = 300ms;
+  nodes[2].closed = true;
+  pass(110ms);
+  EXPECT_LE(time_to_tell(0), 5ms);
+  nodes[2].closed = false;
+  for (; nodes[2].delivered < committed; pass(1ms))
+    ASSERT_FALSE(current(2));
+  pass(kTimeout);
+  EXPECT_TRUE(current(2));
+}
+
+TEST_F(TwoSites, NodeThatReopensItsLogWaitsForThoseThatItCouldNotHear) {
+  nodes[2].closed = true;
+  pass(2 * kTimeout + 20ms);  // between two reports
+  nodes[2].closed = false;
+  nodes[1].disk = 200ms;
+  time_to_tell(2);
+  EXPECT_EQ(nodes[1].delivered, committed);
 }
 
 TEST_F(TwoSites, OnlyTheNodeWithTheSlowLinkIsNotCurrent) {
