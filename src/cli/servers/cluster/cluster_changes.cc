@@ -124,14 +124,14 @@ Result<> remove_member(Session& session, const ClusterChangesOptions& options) {
   const std::string what = translated("permanently remove node {} from the cluster", options.node);
   TRYV(session.confirm(what));
   TRY(const auto before, session.call(contract::kReadCluster));
+  const bool was_member = find_member(before.group, options.node) != nullptr;
+  const auto nothing_to_do = [&] { return translated("node {} is not in the cluster; nothing to do\n", options.node); };
   // A node without a leader may not know the member: the request tells.
-  if (find_member(before.group, options.node) == nullptr && !before.group.stale) {
-    return session.print(before.json,
-                         [&] { return translated("node {} is not in the cluster; nothing to do\n", options.node); });
-  }
+  if (!was_member && !before.group.stale) return session.print(before.json, nothing_to_do);
   if (session.dry_run) return session.print_dry_run(what);
   TRY(const NodeId node, NodeId::parse(options.node, "the node"));
   TRY(const auto removed, session.find(contract::kRemoveNode, {node}));
+  if (!was_member && !removed) return session.print(before.json, nothing_to_do);
   boost::json::value group;
   if (removed) {
     group = removed->json;
