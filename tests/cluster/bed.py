@@ -34,7 +34,7 @@ class Loopback:
         return "127.0.0.1"
 
     def port(self, node, what):
-        return self._ports.take()
+        return self._ports.take(beside=1000 if what == "http" else 0)  # the default port of Nacos' gRPC
 
     def inside(self, node):
         return []

@@ -300,13 +300,18 @@ class Group:
 
     def wait_one(self):
         """Waits until all nodes have the same revision and identical data. Nothing may change meanwhile."""
+        sums = []
 
         def at_one_revision():
             self.check_running()
             told = [self.ask(node.number, checksum=True) for node in self]
-            sums = [each and each["checksum"] for each in told]
-            return sums if all(sums) and len({(each["revision"], each["applied"]) for each in sums}) == 1 else None
+            sums[:] = [each and each["checksum"] for each in told]
+            return all(sums) and len({(each["revision"], each["applied"]) for each in sums}) == 1
 
-        sums = wait_until(at_one_revision, "all nodes are at one revision", 120)
+        try:
+            wait_until(at_one_revision, "all nodes are at one revision", 120)
+        except AssertionError as error:
+            error.add_note(f"the last checksums (None: no answer): {sums}")
+            raise
         assert len({each["sha256"] for each in sums}) == 1, f"nodes differ: {dict(zip(self.nodes, sums))}"
         return sums[0]["revision"]
