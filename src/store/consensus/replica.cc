@@ -235,6 +235,8 @@ void Replica::settle() {
     situation.visible = std::max(reached_.visible, pipeline_.delivered());
     situation.committed = reached_.commit;
     situation.leads = situation.votes = true;
+  } else {
+    situation.closed = true;
   }
   settling_.run(situation, now);
 }

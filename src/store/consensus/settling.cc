@@ -116,7 +116,7 @@ const ProgressReport* Settling::recent_report(const NodeId& node) const {
 
 void Settling::run(const Situation& situation, Mono now) {
   const Mono::duration passed = std::min(now - std::exchange(ran_, now), interval());
-  if (situation.has_open_log()) {  // otherwise this node drops their reports
+  if (!situation.closed) {  // otherwise this node drops their reports
     for (Link& link : links_ | std::views::values)
       link.connection.silent_for += passed;
   }
@@ -154,7 +154,7 @@ void Settling::renew_lease(const Situation& situation, Mono now) {
     if (!has_it && now < begins + lease) break;
     if (has_it) until = std::max(until, begins + lease);
   }
-  if (!situation.has_open_log()) until = {};                   // the others no longer wait for this node
+  if (situation.closed) until = {};                            // the others no longer wait for this node
   if (links_.empty() && situation.leads) until = Mono::max();  // nothing is committed without this node
   // The others settle entries without a node whose lease has ended, or that is slow, until its next report reaches
   // them. It needs those entries, too. So it is current again only with a lease that begins after that.

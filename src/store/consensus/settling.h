@@ -97,8 +97,7 @@ class Settling {
     Index committed = 0;  // on a leader that has committed an entry of its own term; otherwise 0
     bool slow = false, stalled = false;
     WorkTimes times{};
-
-    bool has_open_log() const { return delivered != 0; }  // as the others see it in the reports
+    bool closed = false;  // its log is closed, and the others go on without it
   };
   // In each turn, and at least twelve times in a lease: renews the lease, settles entries, and sends reports.
   void run(const Situation& situation, Mono now);

@@ -92,7 +92,7 @@ class TwoSites : public testing::Test {
     const Mono now = clock.now();
     if (node.closed) {  // as in Replica, messages are dropped
       node.arrived.clear();
-      return node.settling->run({}, now);
+      return node.settling->run({.closed = true}, now);
     }
     for (; !node.entries.empty() && node.entries.front().first <= now; node.entries.pop_front())
       node.delivered = node.entries.front().second;
