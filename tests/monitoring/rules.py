@@ -15,7 +15,14 @@ DATA = pathlib.Path(__file__).parent / "data"
 # Labels that Prometheus and the target files add to each series.
 TARGET = {"job", "instance", "host", "site"}
 # Alerts that a busy machine may cause.
-SLOW = {"ConfigCenterLogWriteSlow", "ConfigCenterCommitSlow", "ConfigCenterSlowRequests", "ConfigCenterWatchersLate"}
+SLOW = {
+    "ConfigCenterCommitSlow",
+    "ConfigCenterLatencyBurnsFast",
+    "ConfigCenterLatencyBurnsSlowly",
+    "ConfigCenterLogWriteSlow",
+    "ConfigCenterSlowRequests",
+    "ConfigCenterWatchersLate",
+}
 
 
 def files():
