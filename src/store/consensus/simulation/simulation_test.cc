@@ -183,6 +183,30 @@ TEST(SimulatedLease, IsNotTakenByARemovedNode) {
   EXPECT_FALSE(takes_offered_leases(true));
 }
 
+// It has dropped their reports, which does not show that they were silent.
+TEST(SimulatedLease, OfOthersIsRespectedAfterTheLogHasReopened) {
+  CalmCluster calm;
+  Node& leader = *calm.cluster.leader();
+  Node& follower = calm.follower();
+  Node& other = *calm.cluster.nodes[calm.cluster.nodes[2]->leads() ? 1 : 2];
+  const auto run_until = [&](const auto& is_true) {
+    for (std::uint64_t step = 0; step < 10 * kStepsOfATimeout && !is_true(); ++step)
+      calm.cluster.run(1);
+    return is_true();
+  };
+  follower.disk.faults.fails_once = true;
+  leader.propose("first");
+  ASSERT_TRUE(run_until([&] { return follower.raft() == nullptr; }));
+  calm.cluster.run(calm.settings.reopen_delay / kStep - kStepsOfATick);
+  ASSERT_EQ(follower.raft(), nullptr);
+
+  other.clock.block(kStepsOfATimeout);  // it sends no further report, and its lease lasts
+  leader.propose("second");
+  ASSERT_TRUE(run_until([&] { return follower.visible() > other.visible(); }));
+  calm.cluster.run(3 * kStepsOfATick);  // for the report of the leader
+  EXPECT_LT(follower.replica()->settled().get(), follower.visible());
+}
+
 TEST(SimulationSeed, RepeatsTheSameRun) {
   set_log_level(LogLevel::off);
   const auto counters_of = [](std::uint64_t seed) {
