@@ -14,12 +14,15 @@ Task<http::Response> answered(http::Response response) {
 Phrase waits_for(const consensus::Status& log, bool joins) {
   if (log.majority_lost) return errors::WaitsForRecovery{.cause = *log.majority_lost};
   if (!log.error.empty()) return errors::WaitsForWritableLog{.cause = log.error};
-  if (log.servers.empty()) {
-    if (!joins) return errors::WaitsForPeers{.what = log.waits_for};
-    return errors::WaitsToBeAdded{.node = log.node_id.text()};
+  if (!log.leader_id.empty()) {
+    if (log.leader_id == log.node_id) return errors::WaitsForClusterCreation{};
+    return errors::WaitsForLeader{.node = log.leader_id.text()};
   }
-  if (log.leader_id == log.node_id) return errors::WaitsForClusterCreation{};
-  if (!log.leader_id.empty()) return errors::WaitsForLeader{.node = log.leader_id.text()};
+  if (log.servers.empty()) {
+    if (joins) return errors::WaitsToBeAdded{.node = log.node_id.text()};
+    if (log.waits_for.empty()) return errors::WaitsForState{};
+    return errors::WaitsForPeers{.what = log.waits_for};
+  }
   std::vector<Phrase> others;
   for (const auto& server : log.servers) {
     if (server.id != log.node_id)

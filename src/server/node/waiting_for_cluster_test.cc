@@ -31,6 +31,12 @@ TEST(WaitsFor, ReportsWhatTheLogWaitsFor) {
   EXPECT_EQ(waiting_text({.node_id = 1, .waits_for = "node 2 at b:1"}, false), "waiting for node 2 at b:1");
 }
 
+TEST(WaitsFor, NodeThatGetsItsFirstSnapshotDoesNotKnowTheMembersYet) {
+  for (const bool joins : {false, true})
+    EXPECT_THAT(waiting_text({.node_id = 1, .leader_id = 2}, joins), HasSubstr("the leader, node 2"));
+  EXPECT_EQ(waiting_text({.node_id = 1}, false), "waiting for the state of the cluster");
+}
+
 TEST(WaitsFor, NamesTheOtherNodesWithoutALeader) {
   EXPECT_THAT(waiting_text(group_of_three(), false),
               AllOf(HasSubstr("more than half"), HasSubstr("node 2 at b:1, node 3 at c:1"), Not(HasSubstr("a:1"))));
