@@ -68,3 +68,25 @@ test("with approvals, a gray release for one host starts from a change request, 
   await page.getByRole("dialog").getByRole("button", { name: "Abandon" }).click();
   await page.getByText("The gray release of this change was abandoned").waitFor();
 });
+
+test("Abandon ends a gray release that has just taken a step, but not one that has just got new content", async () => {
+  const key = "dev/brake/default/a.yaml";
+  await node.publish(key, "pool: 5\n");
+  await node.ask("PUT", `gray/${key}?gray=canary`, { content: "pool: 6\n", percent: 10 });
+  const page = await console.open("/apps/brake/dev/default/a.yaml?tab=gray");
+  const gray = page.getByRole("region", { name: "canary" });
+  const changes = [{ content: "pool: 7\n", percent: 20 }, { percent: 50 }];
+  await page.route(new RegExp(`/v1/gray/${key}\\?gray=`), async (route) => {
+    const change = route.request().method() === "DELETE" && changes.shift();
+    if (change) await node.ask("PUT", `gray/${key}?gray=canary`, change);
+    await route.continue();
+  });
+  const confirm = page.getByRole("dialog").getByRole("button", { name: "Abandon" });
+
+  await gray.getByRole("button", { name: "Abandon" }).click();
+  await confirm.click();
+  await page.getByText("has changed since revision").waitFor();
+  await gray.getByText("20% of instances").waitFor();
+  await confirm.click();
+  await gray.waitFor({ state: "detached" });
+});

@@ -1,6 +1,7 @@
 // Gray releases: another content of a config for some instances first.
 import { api, ask, type Schemas } from "./client";
 import { dependsOn, dependsOnListed } from "./dependencies";
+import { isConflict } from "./errors";
 import { formatKey, parseKey, type ConfigKey } from "./keys";
 import { emergencyHeader } from "./rules";
 
@@ -95,4 +96,13 @@ export const promoteGray = (gray: Gray) => ask(api.POST(path, { params: of(gray)
 export const pauseGray = (gray: Gray) => ask(api.PUT(path, { params: named(gray), body: { held: true } }));
 
 // The name of a rollout identifies its change. Any other gray release may have new content that the user has not seen.
-export const abandonGray = (gray: Gray) => ask(api.DELETE(path, { params: isRollout(gray) ? named(gray) : of(gray) }));
+export async function abandonGray(gray: Gray) {
+  try {
+    return await ask(api.DELETE(path, { params: isRollout(gray) ? named(gray) : of(gray) }));
+  } catch (error) {
+    if (!isConflict(error) || !gray.sha256) throw error; // the hash of a secret may be hidden
+    const now = (await grayQuery(parseKey(gray.key)).queryFn()).find(({ name }) => name === gray.name);
+    if (now?.started !== gray.started || now.sha256 !== gray.sha256) throw error;
+    return ask(api.DELETE(path, { params: of(now) }));
+  }
+}
