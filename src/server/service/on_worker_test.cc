@@ -9,6 +9,7 @@
 #include "server/identity/password.h"
 #include "server/service/access/login.h"
 #include "server/service/access/users.h"
+#include "server/service/cluster/status.h"
 #include "server/service/configs/configs.h"
 #include "server/service/test_node.h"
 
@@ -66,6 +67,11 @@ TEST_F(OnWorker, ReturnsTheResultOfTheJob) {
   const auto failed = node.run(on_worker(node.context(), call, Work::parse,
                                          [](const Deadline&) -> Result<int> { return fail(Code::conflict, "no"); }));
   EXPECT_EQ(failed.error().message, "no");
+}
+
+TEST_F(OnWorker, ChecksumDoesNotWaitForSearches) {
+  occupy_searches();
+  EXPECT_TRUE(node.run(node_status(node.context(), call, {.checksum = true})).value().checksum);
 }
 
 TEST_F(OnWorker, DoesNotStartAJobAfterItsDeadline) {

@@ -148,7 +148,8 @@ Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& cal
   }
   if (!request.checksum) co_return status;
   CO_TRYV(authorize(context, call, Permission::operate, AuditAction::cluster_checksum, "state"));
-  CO_TRY(const auto sum, co_await query_state(context, call, Work::scan,
+  // Not Work::scan: at its low priority, a busy node would never finish in time. Only operators get here.
+  CO_TRY(const auto sum, co_await query_state(context, call, Work::query,
                                               [](const state::Queries& queries) { return queries.checksum(); }));
   status.checksum = contract::NodeChecksum{.revision = sum.revision, .applied = sum.applied, .sha256 = sum.sha256};
   co_return status;
