@@ -84,10 +84,9 @@ def test_image_runs_with_its_own_files(images, name):
     assert run("unshare", f"--root={images / name / 'root'}", *program, "--version") == f"config-center {VERSION}\n"
 
 
-def test_debian_package_runs_with_the_libraries_that_it_requires(debian, installed, tmp_path):
+def test_debian_package_runs_with_the_libraries_that_it_requires(debian, installed, package_directory):
     assert run("dpkg-deb", "--field", debian, "Architecture") == "arm64\n"
-    run(ROOT / "script/package", "--binary", BINARY, "--output", tmp_path)
-    [of_amd64] = tmp_path.glob("*.deb")
+    [of_amd64] = package_directory.glob("*.deb")
     assert run("dpkg-deb", "--field", debian, "Depends") == run("dpkg-deb", "--field", of_amd64, "Depends")
     shown = run("qemu-aarch64-static", "-L", SYSROOT, installed / "usr/bin/config-center", "--version")
     assert shown == f"config-center {VERSION}\n"

@@ -143,11 +143,11 @@ def test_three_nodes_with_tls_go_on_without_one_and_come_back(start, tmp_path):
         wait_until(lambda read=read: shop(*read) == "port: 2\n", f"the node at {port} has the last change")
 
 
-def test_written_dockerfile_has_the_data_folder_of_the_topology(docker, packages, start, tmp_path):
+def test_written_dockerfile_has_the_data_folder_of_the_topology(docker, package_directory, start, tmp_path):
     folder = written(
         tmp_path, "name: one\nhosts: {a: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [a], data_dir: /d}}"
     )
-    [archive] = packages.glob("config-center-images-*.tgz")
+    [archive] = package_directory.glob("config-center-images-*.tgz")
     subprocess.run(["tar", "-xf", archive, "--exclude=Dockerfile"], cwd=folder, check=True)
     docker("build", "--build-arg", "FILES=package", "-t", "other-folder", folder)
     (folder / "compose.override.yaml").write_text("services: {config-center: {image: other-folder}}")

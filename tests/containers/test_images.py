@@ -60,8 +60,10 @@ def test_names_no_server_and_knows_its_version(docker, image):
 
 
 @pytest.mark.parametrize("target", IMAGES)
-def test_is_the_same_without_docker(docker, packages, target):
-    made = subprocess.run([ROOT / "script/image", packages, target, f"{target}:made"], check=True, capture_output=True)
+def test_is_the_same_without_docker(docker, package_directory, target):
+    made = subprocess.run(
+        [ROOT / "script/image", package_directory, target, f"{target}:made"], check=True, capture_output=True
+    )
     docker("load", input=made.stdout, text=False)
 
     def described(image):
@@ -74,7 +76,7 @@ def test_is_the_same_without_docker(docker, packages, target):
     assert described(f"{target}:made") == described(IMAGES[target])
 
 
-def test_lists_of_components_are_valid_cyclonedx(packages, tmp_path):
+def test_lists_of_components_are_valid_cyclonedx(package_directory, tmp_path):
     pip = [sys.executable, "-m", "pip", "install", "--quiet", "--root-user-action=ignore", "--target", tmp_path]
     subprocess.run([*pip, "cyclonedx-python-lib[json-validation]==11.5.0"], check=True)
     validate = """if True:
@@ -88,7 +90,7 @@ def test_lists_of_components_are_valid_cyclonedx(packages, tmp_path):
         command, variables = [sys.executable, "-c", validate], {"PYTHONPATH": str(tmp_path)}
         return subprocess.run(command, input=json.dumps(document), text=True, env=variables).returncode == 0
 
-    server, agent = (json.loads(file.read_text()) for file in sorted(packages.glob("*.cdx.json")))
+    server, agent = (json.loads(file.read_text()) for file in sorted(package_directory.glob("*.cdx.json")))
     assert is_valid(server) and is_valid(agent)
     assert not is_valid({**agent, "components": [{"name": "without a type"}]})
 

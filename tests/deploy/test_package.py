@@ -18,10 +18,9 @@ import pytest
 
 from harness import ROOT, machine
 from harness.node import ADMIN_PASSWORD, BINARY, Node
+from harness.packages import TRUST_REPOSITORY
 
 VERSION = (ROOT / "VERSION").read_text().split()[0]
-# Also if the repository belongs to another user, independent of the git settings in the home folder.
-TRUSTED = {"GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": "safe.directory", "GIT_CONFIG_VALUE_0": "*"}
 AGENT = pathlib.Path(BINARY).with_name("config-center-agent")
 PROGRAM, UNIT = "usr/bin/config-center", "lib/systemd/system/config-center.service"
 
@@ -36,39 +35,20 @@ def run(*arguments, **more):
     return done.stdout
 
 
-def package(folder, program, **surroundings):
-    """script/package as if started in the output folder, with its temporary files there."""
-    (folder / "tmp").mkdir(parents=True)
-    kept = {name: value for name, value in os.environ.items() if name not in ("SOURCE_DATE_EPOCH", "TZ", "LC_ALL")}
-    variables = {**kept, **TRUSTED, "HOME": str(folder / "home"), "TMPDIR": str(folder / "tmp"), **surroundings}
-    return subprocess.Popen(
-        [ROOT / "script/package", "--binary", program, "--agent", AGENT, "--output", "out"],
-        cwd=folder,
-        env=variables,
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-    )
-
-
 @pytest.fixture(scope="module")
-def outputs(tmp_path_factory):
-    """Two folders with packages of the same program, created at different times in different environments."""
-    one, other = tmp_path_factory.mktemp("one"), tmp_path_factory.mktemp("other")
-    program = other / "a program"
+def outputs(package_directory, tmp_path_factory):
+    """Two directories with packages of the same program, created at different times in different environments."""
+    directory = tmp_path_factory.mktemp("other") / "another directory"
+    program, home, temporary = (directory / name for name in ("a program", "home", "tmp"))
+    temporary.mkdir(parents=True)
     shutil.copyfile(BINARY, program)
     program.chmod(0o700)
-    runs = [
-        package(one / "x", BINARY),
-        package(other / "another folder", program, TZ="Asia/Shanghai", LANG="zh_CN.UTF-8", LC_ALL="C.UTF-8"),
-    ]
-    for one_run in runs:
-        said, _ = one_run.communicate()
-        assert one_run.returncode == 0, said
-    for folder in (one / "x", other / "another folder"):
-        assert list((folder / "tmp").iterdir()) == [] and not (folder / "home").exists(), "something is left"
-    return one / "x/out", other / "another folder/out"
+    locale = {"TZ": "Asia/Shanghai", "LANG": "zh_CN.UTF-8", "LC_ALL": "C.UTF-8"}
+    environment = os.environ | TRUST_REPOSITORY | locale | {"HOME": home, "TMPDIR": temporary}
+    command = [ROOT / "script/package", "--binary", program, "--agent", AGENT, "--output", "out"]
+    run(*command, cwd=directory, env=environment)
+    assert list(temporary.iterdir()) == [] and not home.exists(), "something is left"
+    return package_directory, directory / "out"
 
 
 @pytest.fixture(scope="module")
@@ -363,7 +343,7 @@ def test_rejects_invalid_arguments(tmp_path):
             capture_output=True,
             text=True,
             cwd=tmp_path,
-            env={**os.environ, **TRUSTED},
+            env={**os.environ, **TRUST_REPOSITORY},
         )
         assert done.returncode != 0 and said in done.stderr
     assert list(tmp_path.iterdir()) == []

@@ -17,7 +17,6 @@ from harness.machine import LOOPBACK_UP
 from harness.node import BINARY, wait_until
 
 HERE = pathlib.Path(__file__).parent
-ROOT = HERE.parent.parent
 TOPOLOGY = """name: small
 hosts: {here: {address: 127.0.0.1, local: true, sudo: false}}
 components:
@@ -48,13 +47,14 @@ exec "$@"
 
 
 @pytest.mark.root
-def test_small_topology(tmp_path):
+def test_small_topology(package_directory, tmp_path):
     """Runs the following code in separate namespaces: files, network, processes."""
     namespaces = ["unshare", "--mount", "--net", "--pid", "--fork", "--mount-proc", "--kill-child"]
+    [package] = package_directory.glob("*.deb")
     private = tmp_path / "private"
     private.mkdir()
     done = subprocess.run(
-        [*namespaces, "sh", "-c", PRIVATE, "sh", private, sys.executable, __file__, tmp_path],
+        [*namespaces, "sh", "-c", PRIVATE, "sh", private, sys.executable, __file__, tmp_path, package],
         env={
             **os.environ,
             "STAND_IN_PROGRAM": str(HERE / "stand_in_systemctl.py"),
@@ -113,12 +113,8 @@ class Small:
         return answer.status, answer.read()
 
 
-def packages_in(folder):
-    """A good package, another good one, and one that does not start."""
-    subprocess.run(
-        [ROOT / "script/package", "--binary", BINARY, "--output", folder], check=True, capture_output=True, cwd=ROOT
-    )
-    [good] = folder.glob("*.deb")
+def packages_in(folder, good):
+    """Variants of a good package: another good one, and one that does not start."""
     for name in ("other", "broken"):
         tree = folder / name
         subprocess.run(["dpkg-deb", "-R", good, tree], check=True)
@@ -132,7 +128,7 @@ def packages_in(folder):
             check=True,
             capture_output=True,
         )
-    return good, folder / "other.deb", folder / "broken.deb"
+    return folder / "other.deb", folder / "broken.deb"
 
 
 def data_of_another(small, folder, binary):
@@ -258,9 +254,9 @@ def undo_failures(small, broken, first_release, key):
     slow.unlink()
 
 
-def deploy_and_go_back(folder):
+def deploy_and_go_back(folder, good):
     (folder / "packages").mkdir()
-    good, other, broken = packages_in(folder / "packages")
+    other, broken = packages_in(folder / "packages", good)
     small = Small(folder)
     key = "/v1/configs/dev/shop/default/a.yaml"
 
@@ -287,4 +283,4 @@ def deploy_and_go_back(folder):
 
 
 if __name__ == "__main__":
-    deploy_and_go_back(pathlib.Path(sys.argv[1]))
+    deploy_and_go_back(*map(pathlib.Path, sys.argv[1:]))

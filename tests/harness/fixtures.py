@@ -14,7 +14,8 @@ from harness.client import Client, contract_of, log_in
 from harness.cluster.bed import Bed, Loopback
 from harness.cluster.group import Group
 from harness.command import Command
-from harness.node import ADMIN_PASSWORD, Node
+from harness.node import ADMIN_PASSWORD, BINARY, Node
+from harness.packages import build_packages
 from harness.shifted_clock import ShiftedClock
 
 _numbers = itertools.count(1)
@@ -27,6 +28,15 @@ def make_disk_directory(request):
     yield lambda: pathlib.Path(tempfile.mkdtemp(dir=parent))
     if not request.session.testsfailed:
         shutil.rmtree(parent)
+
+
+@pytest.fixture(scope="session")
+def package_directory(pytestconfig, tmp_path_factory):
+    """The output of script/package for the program under test, or CONFIG_CENTER_TEST_PACKAGES. Tests only read it."""
+    if directory := os.environ.get("CONFIG_CENTER_TEST_PACKAGES"):
+        return pathlib.Path(directory).resolve()
+    base = tmp_path_factory.getbasetemp()
+    return build_packages(BINARY, (base.parent if hasattr(pytestconfig, "workerinput") else base) / "packages")
 
 
 @pytest.fixture

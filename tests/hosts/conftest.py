@@ -1,5 +1,8 @@
 """Shared fixtures of the tests on hosts."""
 
+import os
+import platform
+
 import pytest
 
 from harness.hosts.bed import RELEASE, Bed
@@ -9,8 +12,13 @@ collect_ignore = [] if RELEASE == "12" else ["test_replacing_hosts.py"]  # it be
 
 
 @pytest.fixture(scope="session")
-def packages(tmp_path_factory):
-    return Packages(tmp_path_factory.mktemp("packages"))
+def packages(package_directory, tmp_path_factory):
+    # A package runs on the release that built it, and on later ones.
+    assert "CONFIG_CENTER_TEST_PACKAGES" in os.environ or platform.freedesktop_os_release()["VERSION_ID"] <= RELEASE, (
+        "hosts of Debian 12 cannot run a program that was built here: run script/package on Debian 12, "
+        "and name its output directory in CONFIG_CENTER_TEST_PACKAGES"
+    )
+    return Packages(package_directory, tmp_path_factory.mktemp("packages"))
 
 
 @pytest.fixture(scope="module")

@@ -9,13 +9,12 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from harness import ROOT
 from harness.authority import Authority
 from harness.client import Client, log_in
 from harness.errors import has_reason
 from harness.ldap.directories import SERVICE_PASSWORD, Slapd, password_of
 from harness.ldap.logins import attempt, person, user, wait_for_logout, wait_for_refusal
-from harness.node import ADMIN_PASSWORD, BINARY, free_port, wait_until
+from harness.node import ADMIN_PASSWORD, free_port, wait_until
 
 FAILING = "config_center_ldap_check_failing"
 
@@ -259,10 +258,11 @@ def test_certificate_for_another_name_is_refused(make_node, tmp_path):
 
 
 @pytest.mark.unsanitized
-def test_portable_package_refuses_a_wrong_password_and_an_untrusted_certificate(slapd, make_node, tmp_path):
+def test_portable_package_refuses_a_wrong_password_and_an_untrusted_certificate(
+    slapd, make_node, package_directory, tmp_path
+):
     """It replaces some libraries with stand-ins that return 0, which for libldap means success."""
-    subprocess.run([ROOT / "script/package", "--binary", BINARY, "--output", tmp_path / "packages"], check=True)
-    [archive] = (tmp_path / "packages").glob("*.tar.gz")
+    [archive] = package_directory.glob("*.tar.gz")
     subprocess.run(["tar", "-xzf", archive, "-C", tmp_path], check=True)
     [program] = tmp_path.glob("config-center-*/bin/config-center")
     slapd.add_person("anna")

@@ -6,7 +6,6 @@ import http.client
 import json
 import os
 import pathlib
-import platform
 import re
 import ssl
 import subprocess
@@ -15,7 +14,7 @@ import time
 import yaml
 
 from harness import ROOT
-from harness.hosts.bed import NETWORK, RELEASE
+from harness.hosts.bed import NETWORK
 from harness.upgrade.next_release import NEXT_RELEASE
 
 BINARY = pathlib.Path(os.environ.get("CONFIG_CENTER_BINARY", ROOT / "build" / "release" / "config-center")).resolve()
@@ -60,11 +59,10 @@ with socket.create_server((os.environ["GF_SERVER_HTTP_ADDR"], int(os.environ["GF
 class Packages:
     """A good package in both formats, another good one, one that does not start, and a replacement for Grafana's."""
 
-    def __init__(self, folder):
+    def __init__(self, package_directory, folder):
         self._folder = folder
-        built = self._for_the_hosts(folder)
-        [self.good] = built.glob("*.deb")
-        [self.archive] = built.glob("*.tar.gz")
+        [self.good] = package_directory.glob("*.deb")
+        [self.archive] = package_directory.glob("*.tar.gz")
         version = (ROOT / "VERSION").read_text().split()[0]
         self.other = self._variant(
             folder, "other", lambda tree: (tree / "usr/share/doc/config-center/other").write_text("other\n")
@@ -84,21 +82,6 @@ class Packages:
         subprocess.run(
             ["dpkg-deb", "--root-owner-group", "-b", folder / "grafana", self.grafana], check=True, capture_output=True
         )
-
-    @staticmethod
-    def _for_the_hosts(folder):
-        """The folder with the output of script/package. A package runs on the release that built it, and on later ones."""
-        if given := os.environ.get("CONFIG_CENTER_TEST_PACKAGES"):
-            return pathlib.Path(given).resolve()
-        assert platform.freedesktop_os_release().get("VERSION_ID") <= RELEASE, (
-            "hosts of Debian 12 cannot run a program that was built here: run script/package on Debian 12, "
-            "and name its output folder in CONFIG_CENTER_TEST_PACKAGES"
-        )
-        done = subprocess.run(
-            [ROOT / "script" / "package", "--binary", BINARY, "--output", folder], capture_output=True, text=True
-        )
-        assert done.returncode == 0, done.stderr
-        return folder
 
     @functools.cached_property
     def next_release(self):

@@ -7,6 +7,7 @@ import subprocess
 
 from harness import ROOT
 from harness.kubernetes.kube import TESTKUBE, run
+from harness.packages import build_packages
 
 
 @dataclasses.dataclass
@@ -29,7 +30,7 @@ def load_images(program, folder):
     tag = "build-" + hashlib.sha256(program.read_bytes() + agent.read_bytes()).hexdigest()[:12]
     images = Images(f"config-center:{tag}", f"config-center-agent:{tag}")
     if images.agent not in run(TESTKUBE, "images").stdout:
-        run(ROOT / "script/package", "--binary", program, "--agent", agent, "--output", folder)
+        packages = build_packages(program, folder / "packages")
         for kind, name in dataclasses.asdict(images).items():
-            load_image(folder, kind, name)
+            load_image(packages, kind, name)
     return images
