@@ -39,7 +39,7 @@ import time
 from xml.etree import ElementTree
 
 from harness import ROOT, TESTS
-from harness.areas import AREAS, SHORT_PACKAGES, SHORT_TARGETS, TIERS
+from harness.areas import AREAS, SHORT_TARGETS, TIERS
 from harness.privileges import is_privileged
 
 JOBS = 3 * len(os.sched_getaffinity(0))  # tests wait for longer than they compute
@@ -123,14 +123,14 @@ def call(*command, **options):
 
 def build(selection):
     """Installs and builds what the selection needs, and returns whether that succeeded."""
-    packages, targets = ["test", *selection.union("packages")], selection.union("targets")
+    packages, targets = selection.union("packages"), selection.union("targets")
     if selection.tiers == ["short"]:
-        packages, targets = SHORT_PACKAGES.split(), [name for name in targets if name in SHORT_TARGETS.split()]
+        packages, targets = [], [name for name in targets if name in SHORT_TARGETS.split()]
     if selection.preset in ("asan", "tsan"):
         packages.append("sanitizers")
     if selection.preset not in ("release", "package"):  # only these have the static agent
         targets = [name for name in targets if name != "config-center-agent"]
-    if call("script/bootstrap", *packages):
+    if call("script/bootstrap", "test", *packages):
         return False
     if targets and (
         call("cmake", "--preset", selection.preset, "--log-level=WARNING", stdout=subprocess.DEVNULL)
@@ -166,6 +166,8 @@ def run_pytest(selection, areas, environment):
     command += [f"--basetemp={tempfile.mkdtemp(dir=environment['TMPDIR'], prefix='')}"]
     command += [f"--timeout={4 * 3600 if 'stress' in selection.tiers else 2400}"]  # it only ends a test that hangs
     if not areas[0].wrapper and (len(paths) > 1 or os.path.isdir(paths[0])):
+        # This caches the rewritten assertions, on which every worker would otherwise spend ten seconds.
+        call(*command, "--collect-only", env=environment | {"PYTHONDONTWRITEBYTECODE": ""}, capture_output=True)
         # Each worker claims one of nine test beds for hosts. A restarted worker would retry the test that crashed it.
         command += [f"--numprocesses={min(JOBS, 8)}", "--dist=loadfile", "--max-worker-restart=0"]
     if selection.last_failed:

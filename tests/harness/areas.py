@@ -6,8 +6,7 @@ TIERS = ("short", "ci", "release", "stress")
 
 PROGRAM = "config-center shifted_clock"
 PROGRAMS = f"{PROGRAM} config-center-agent"
-# The short tier installs and builds only this, whatever the other tests of its areas need.
-SHORT_PACKAGES = "test"
+# The short tier builds only this, whatever the other tests of its areas need.
 SHORT_TARGETS = f"{PROGRAM} unit_tests"
 
 

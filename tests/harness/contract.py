@@ -173,7 +173,9 @@ def _closed(document):
                 close(each)
         elif isinstance(node, dict):
             if node.get("type") == "object" and "properties" in node and "additionalProperties" not in node:
-                node["unevaluatedProperties"] = False
+                # For unevaluatedProperties, jsonschema validates each member again, at every level of nesting.
+                is_composed = node.keys() & {"$ref", "allOf", "anyOf", "oneOf", "if", "dependentSchemas"}
+                node["unevaluatedProperties" if is_composed else "additionalProperties"] = False
             for name, each in node.items():
                 if name == "allOf":
                     node["unevaluatedProperties"] = False

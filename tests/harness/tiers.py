@@ -3,6 +3,7 @@
 A skip is a failure, and so is a requirement that the machine does not meet. pytest.ini describes the markers."""
 
 import collections
+import gc
 import pathlib
 
 import pytest
@@ -20,6 +21,15 @@ def pytest_addoption(parser):
 def pytest_configure(config):
     if (journal := config.getoption("--journal")) and not hasattr(config, "workerinput"):
         config.pluginmanager.register(JournalWriter(journal))
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_collection():
+    """Collection creates millions of objects, which the garbage collector would scan again and again."""
+    gc.disable()
+    yield
+    gc.freeze()
+    gc.enable()
 
 
 def find_tier(item):
@@ -45,8 +55,8 @@ def pytest_collection_modifyitems(config, items):
     unfinished = {item.path for item in selected if item.get_closest_marker("ordered") and item.nodeid not in passed}
     selected = [item for item in selected if item.nodeid not in passed or item.path in unfinished]
     if config.getoption("lf", False):  # pytest would run everything if all failures are outside the selection
-        failed = config.cache.get("cache/lastfailed", {})
-        selected = [item for item in selected if item.nodeid in failed]
+        failed = config.cache.get("cache/lastfailed", {}).keys()  # tests, and files that could not be imported
+        selected = [item for item in selected if failed & {node.nodeid for node in item.listchain()}]
     config.hook.pytest_deselected(items=list(set(items) - set(selected)))
     items[:] = sorted(selected, key=lambda item: not item.get_closest_marker("long"))
 

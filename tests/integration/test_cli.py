@@ -1,7 +1,6 @@
 """The command line as such: help, usage, exit statuses, health, login, output, completion."""
 
 import os
-import pathlib
 import re
 import stat
 import subprocess
@@ -9,33 +8,12 @@ import subprocess
 import pytest
 import yaml
 
-from harness.command import Command, commands_below
+from harness.command import Command
 from harness.errors import has_reason
 from harness.machine import installed
 from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, free_port, wait_until
 
-
-@pytest.fixture(scope="module")
-def every(tmp_path_factory):
-    return commands_below(Command(tmp_path_factory.mktemp("home")))
-
-
 # --- help, usage, exit statuses ---
-
-
-def test_every_command_has_help_with_examples(every):
-    assert len(every) > 40
-    for path, text in every.items():
-        examples = text.partition("\nExamples:\n")[2]
-        assert re.search(rf"(^|[ (])config-center ([^|]* )?{' '.join(path)}\b", examples, re.M), path
-
-
-def test_every_command_is_run_by_a_test(every):
-    source = "".join(path.read_text() for path in pathlib.Path(__file__).parents[1].glob("*/test_*.py"))
-    source = re.sub(r",\s+", ", ", source)  # the formatter gives each argument of a long call its own line
-    for path in every:
-        words = ", ".join(f'"{word}"' for word in path)
-        assert words in source, f"config-center {' '.join(path)} is run nowhere"
 
 
 def test_missing_and_unknown_commands_are_usage_errors(command):

@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from harness import ROOT
+from harness import ROOT, TESTS
 from harness.client import config
 from harness.command import Command, commands_below, subcommands_in
 from harness.node import ADMIN_PASSWORD
@@ -45,6 +45,21 @@ def swapped(word):
 
 
 # --- help ---
+
+
+def test_every_command_has_help_with_examples(every):
+    assert len(every) > 40
+    for path, text in every.items():
+        examples = text.partition("\nExamples:\n")[2]
+        assert re.search(rf"(^|[ (])config-center ([^|]* )?{' '.join(path)}\b", examples, re.M), path
+
+
+def test_every_command_is_run_by_a_test(every):
+    source = "".join(path.read_text() for path in TESTS.glob("*/test_*.py"))
+    source = re.sub(r",\s+", ", ", source)  # the formatter gives each argument of a long call its own line
+    for path in every:
+        words = ", ".join(f'"{word}"' for word in path)
+        assert words in source, f"config-center {' '.join(path)} is run nowhere"
 
 
 def test_help_begins_with_the_start_and_has_a_group_for_each_folder(run):

@@ -95,6 +95,12 @@ def test_last_failed_runs_only_the_failures_of_the_selection(run_pytest):
     assert run_pytest(source, "--last-failed", FIXED="") == (0, ["a"])
 
 
+def test_last_failed_runs_a_file_that_could_not_be_imported(run_pytest):
+    source = "os.environ['FIXED']\ndef test_a(): pass"
+    assert run_pytest(source) == (pytest.ExitCode.INTERRUPTED, [])
+    assert run_pytest(source, "--last-failed", FIXED="") == (0, ["a"])
+
+
 @pytest.fixture
 def script_test(tmp_path, monkeypatch):
     """script_test("--short") → the exit status for two CTest tests, each of which fails while a file has its name."""
