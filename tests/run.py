@@ -81,7 +81,7 @@ def find_area(word):
     if not path.parts or path.parts[0] not in AREAS:
         usage_error(f'"{word}" is not an area, nor a file in one. script/test --help lists the areas')
     area = AREAS[path.parts[0]]
-    if len(path.parts) > 1 and not ("pytest" in area.runners and (TESTS / str(path).partition("::")[0]).exists()):
+    if len(path.parts) > 1 and not (area.runner == "pytest" and (TESTS / str(path).partition("::")[0]).exists()):
         usage_error(f"there is no Python test {word}. To select CTest tests, use: script/test AREA -R PATTERN")
     return area, str(TESTS / path)
 
@@ -101,8 +101,8 @@ def parse(words):
     for area in areas:
         if tiers and not set(tiers) & set(area.tiers.split()):
             usage_error(f"{area.name} has no tests in that tier. Its tiers are: {area.tiers}")
-    if arguments and len({runner for area in areas for runner in area.runners.split() or [area.name]}) != 1:
-        usage_error(f'"{arguments[0]}" must follow an area that only pytest or only CTest runs: see script/test --help')
+    if arguments and len({area.runner or area.name for area in areas}) != 1:
+        usage_error(f'"{arguments[0]}" must follow areas that pytest runs, or that CTest runs: see script/test --help')
     if arguments and (fixed := [area.name for area in areas if area.command and "$@" not in area.command]):
         usage_error(f"{fixed[0]} takes no arguments")
     if areas:
@@ -112,7 +112,7 @@ def parse(words):
         areas = {area: [str(TESTS / area.name)] for area in AREAS.values() if set(tiers) & set(area.tiers.split())}
     if options.last_failed and any(area.command for area in areas):
         usage_error("--last-failed knows only the tests of pytest and CTest: use --resume")
-    is_packaged = options.release or any(area.preset == "package" for area in areas)
+    is_packaged = options.release or ("release" in tiers and any(area.preset == "package" for area in areas))
     preset = options.preset or ("package" if is_packaged else "release")
     return Selection(tiers, areas, preset, arguments, options.last_failed, options.resume)
 
@@ -186,8 +186,8 @@ def plan(selection):
     """[(name, function, areas)]. A function returns whether its tests passed, or None if none were left to repeat."""
     areas = list(selection.areas)
     steps = [
-        ("ctest", run_ctest, [area for area in areas if "ctest" in area.runners]),
-        ("pytest", run_pytest, [area for area in areas if "pytest" in area.runners and not area.wrapper]),
+        ("ctest", run_ctest, [area for area in areas if area.runner == "ctest"]),
+        ("pytest", run_pytest, [area for area in areas if area.runner == "pytest" and not area.wrapper]),
         *((area.name, run_pytest, [area]) for area in areas if area.wrapper),
         *((area.name, run_command, [area]) for area in areas if area.command),
     ]

@@ -19,8 +19,8 @@ class Area:
     tiers: str  # that it has tests in. A Python test without a marker is in the first
     packages: str = ""  # sets of script/bootstrap, besides "test"
     targets: str = PROGRAM  # of CMake
-    preset: str = "release"  # of CMake, when the area is run by name
-    runners: str = "pytest"
+    preset: str = "release"  # of CMake, when its release tests are run by name
+    runner: str = "pytest"  # or "ctest"; empty for a command
     root: bool = False  # none of its tests can run without root
     wrapper: str = ""  # runs pytest in another environment, and therefore outside the common pool
     build: str = ""  # a command that must succeed first; it runs in the background of earlier areas
@@ -32,17 +32,17 @@ class Area:
 
 
 def stress(name, summary, command, root=False):
-    return Area(name, summary, "stress", targets="", runners="", root=root, command=command)
+    return Area(name, summary, "stress", targets="", runner="", root=root, command=command)
 
 
 # Areas with long tests come first, so that short ones fill the end of a run.
 # fmt: off
 AREAS = {area.name: area for area in [
-    Area("unit", "C++ unit tests, large inputs and simulated clusters", "short ci", runners="ctest",
+    Area("unit", "C++ unit tests, large inputs and simulated clusters", "short ci", runner="ctest",
          targets="unit_tests large_tests simulation_test"),
-    Area("checks", "layers, documentation and hardening", "short", runners="ctest"),
-    Area("console", "the web console in a browser", "ci", "services console", runners="ctest"),
-    Area("linearizability", "histories of clusters under faults, checked by Porcupine", "ci", "faults", runners="ctest",
+    Area("checks", "layers, documentation and hardening", "short", runner="ctest"),
+    Area("console", "the web console in a browser", "ci", "services console", runner="ctest"),
+    Area("linearizability", "histories of clusters under faults, checked by Porcupine", "ci", "faults", runner="ctest",
          targets="config-center disk_faults"),
     Area("hosts", "whole installations on temporary hosts with systemd", "release", "services operations clients hosts",
          PROGRAMS, root=True),
@@ -61,8 +61,9 @@ AREAS = {area.name: area for area in [
     Area("cluster", "real clusters under faults", "ci short stress", "services faults", f"{PROGRAM} disk_faults"),
     Area("services", "with PostgreSQL, Redis, HAProxy and object stores", "ci", "services"),
     Area("conformance", "our client libraries and the agent", "ci", "libraries"),
-    Area("integration", "the API and CLI of a node", "short ci stress", targets=f"{PROGRAMS} http_load"),
-    Area("fuzz", "the fuzzers' seeds and their mutations", "ci", targets="fuzz_replays", runners="ctest pytest"),
+    Area("integration", "the API and CLI of a node", "short ci stress",
+         targets=f"{PROGRAMS} http_load dies_replay"),
+    Area("fuzz", "the fuzzers' seeds and their mutations", "ci", targets="fuzz_replays", runner="ctest"),
     Area("ldap", "logins with OpenLDAP and Samba", "release", "ldap", PROGRAMS, root=True,
          wrapper="tests/ldap/isolated"),
     Area("kubernetes", "the images and the Helm chart on Kubernetes", "release stress", "services kubernetes", PROGRAMS,

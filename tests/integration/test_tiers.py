@@ -134,7 +134,7 @@ def test_resume_takes_no_results_from_a_finished_run(script_test, tmp_path):
 
 def test_every_directory_with_python_tests_is_an_area():
     directories = {file.parent.name for file in TESTS.glob("*/test_*.py")}
-    assert directories == {area.name for area in AREAS.values() if "pytest" in area.runners}
+    assert directories == {area.name for area in AREAS.values() if area.runner == "pytest"}
 
 
 def test_workflows_run_the_whole_stress_tier():
@@ -144,6 +144,11 @@ def test_workflows_run_the_whole_stress_tier():
 
     commands = matrix("long.yml")["selection"] + [job["command"] for job in matrix("ci.yml")["include"]]
     assert {area.name for area in runner.parse(["--stress"]).areas} <= set(" ".join(commands).split())
+
+
+@pytest.mark.parametrize("word, preset", [("--release", "package"), ("containers", "package"), ("--stress", "release")])
+def test_only_release_tests_need_the_fully_optimized_build(word, preset):
+    assert runner.parse([word]).preset == preset
 
 
 def test_area_takes_the_arguments_of_its_runner():

@@ -1,4 +1,4 @@
-"""replay.cc stores the input that crashed a target, for each signal, and the input that exceeded a CostLimit."""
+"""tests/fuzz/replay.cc stores the input that crashed a target, for each signal, and one that exceeded a CostLimit."""
 
 import pathlib
 import subprocess
@@ -6,6 +6,8 @@ import subprocess
 import pytest
 
 from harness.node import BINARY, SANITIZER
+
+pytestmark = pytest.mark.ci
 
 PROGRAM = pathlib.Path(BINARY).parent / "tests/fuzz/dies_replay"
 FAILED = PROGRAM.with_name(PROGRAM.name + ".failed")
