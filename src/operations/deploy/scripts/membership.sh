@@ -6,6 +6,7 @@
 source common.sh
 source http.sh
 
+# Prints 0 if the node does not respond.
 count_members() {
   : "${metrics_port?}" "${metrics_path?}"
   http_get 127.0.0.1 "$metrics_port" "$metrics_path" 2>/dev/null |
@@ -31,9 +32,13 @@ must_log_in() {
   log_in_as_administrator || die admin_login_failed
 }
 
+# Ends the script if the members are unknown. The exit status does not tell: an unhealthy cluster also exits with 1.
 is_member() {
   : "${node?}"
-  ask_local_node cluster status -o json 2>/dev/null | grep -q "^ *\"node\": $node,\$"
+  local status
+  status=$(ask_local_node cluster status -o json 2>&1) || true
+  grep -q '^ *"members": ' <<<"$status" || die_with_output "$status"
+  grep -q "^ *\"node\": $node,\$" <<<"$status"
 }
 
 check_added() {
@@ -56,10 +61,12 @@ add_node() {
 
 check_removed() {
   : "${members?}"
+  local count
   if log_in_as_administrator; then
     is_member || return 0
   else
-    (($(count_members) > members)) || return 0
+    count=$(count_members)
+    ((count == 0 || count > members)) || return 0
   fi
   pending will_be_removed
 }

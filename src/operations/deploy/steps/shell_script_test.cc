@@ -60,6 +60,27 @@ TEST_F(HostScript, OfMaintenanceOnlyWarnsIfThePasswordOfTheAdministratorIsRefuse
               testing::HasSubstr("security.local_passwords"));
 }
 
+TEST_F(HostScript, TakesANodeForRemovedOnlyIfTheMembersAreKnown) {
+  const auto is_removed = [&](std::string login, std::string response) {
+    return run(host_script("membership",
+                           "log_in_as_administrator() { $login; }; http_get() { echo \"$response\"; };"
+                           "ask_local_node() { http_get; false; }; check_removed",
+                           {{"login", login},
+                            {"response", response},
+                            {"node", "4"},
+                            {"members", "3"},
+                            {"metrics_port", "1"},
+                            {"metrics_path", "/"}}))
+        .good();
+  };
+  EXPECT_TRUE(is_removed("true", "\"members\": [{\n\"node\": 1,"));
+  EXPECT_FALSE(is_removed("true", "\"members\": [{\n\"node\": 4,"));
+  EXPECT_FALSE(is_removed("true", "connection refused"));
+  EXPECT_TRUE(is_removed("false", "config_center_raft_members{} 3"));
+  EXPECT_FALSE(is_removed("false", "config_center_raft_members{} 4"));
+  EXPECT_FALSE(is_removed("false", ""));
+}
+
 TEST_F(HostScript, IsNotConsumedByACommandThatReadsItsInput) {
   EXPECT_EQ(run("cat\necho after\n").output, "after\n");
 }
