@@ -36,24 +36,22 @@ TEST(Names, RejectEmptyTextAndDots) {
 
 TEST(Names, RejectSlashesAndControlCharacters) {
   EXPECT_EQ(name_verdict("a/b"), message_for(errors::NameHasSlash{.what = noun("application"), .name = "a/b"}));
-  EXPECT_THAT(name_verdict("a\nb"),
-              HasReason("name_has_control_character",
-                        {{"what", noun("application")}, {"name", "a\\x0Ab"}, {"character", "U+000A"}, {"byte", 2}}));
-  EXPECT_THAT(name_verdict(std::string_view("a\0", 2)),
-              HasReason("name_has_control_character",
-                        {{"what", noun("application")}, {"name", "a\\x00"}, {"character", "U+0000"}, {"byte", 2}}));
-  EXPECT_THAT(name_verdict("\x7F"),
-              HasReason("name_has_control_character",
-                        {{"what", noun("application")}, {"name", "\\x7F"}, {"character", "U+007F"}, {"byte", 1}}));
-  EXPECT_THAT(name_verdict("a\xC2\x85"),
-              HasReason("name_has_control_character", {{"character", "U+0085"}, {"byte", 2}}));
+  const auto control = [](std::string_view name, std::string_view character, int byte) {
+    return message_for(errors::NameHasControlCharacter{
+        .what = noun("application"), .name = name, .character = character, .byte = byte});
+  };
+  EXPECT_EQ(name_verdict("a\nb"), control("a\nb", "U+000A", 2));
+  EXPECT_EQ(name_verdict(std::string_view("a\0", 2)), control(std::string_view("a\0", 2), "U+0000", 2));
+  EXPECT_EQ(name_verdict("\x7F"), control("\x7F", "U+007F", 1));
+  EXPECT_EQ(name_verdict("a\xC2\x85"), control("a\xC2\x85", "U+0085", 2));
 }
 
 TEST(Names, RejectInvisibleCharacters) {
   for (const auto& [character, code] : {std::pair("\u200B", "U+200B"), std::pair("\u202E", "U+202E"),
                                         std::pair("\uFEFF", "U+FEFF"), std::pair("\u2028", "U+2028")}) {
-    EXPECT_THAT(name_verdict("a" + std::string(character) + "b"),
-                HasReason("name_has_invisible_character", {{"character", code}, {"byte", 2}}));
+    const std::string name = "a" + std::string(character) + "b";
+    EXPECT_EQ(name_verdict(name), message_for(errors::NameHasInvisibleCharacter{
+                                      .what = noun("application"), .name = name, .character = code, .byte = 2}));
   }
 }
 
@@ -67,18 +65,17 @@ TEST(Names, RejectBlanksAtTheBeginningAndEnd) {
 }
 
 TEST(Names, RejectInvalidUtf8) {
-  EXPECT_THAT(name_verdict("a\xFFz"),
-              HasReason("name_not_utf8", {{"what", noun("application")}, {"name", "a\\xFFz"}, {"byte", 2}}));
-  EXPECT_THAT(name_verdict("\xED\xA0\x80"),
-              HasReason("name_not_utf8", {{"what", noun("application")}, {"name", "\\xED\\xA0\\x80"}, {"byte", 1}}));
+  EXPECT_EQ(name_verdict("a\xFFz"),
+            message_for(errors::NameNotUtf8{.what = noun("application"), .name = "a\xFFz", .byte = 2}));
+  EXPECT_EQ(name_verdict("\xED\xA0\x80"),
+            message_for(errors::NameNotUtf8{.what = noun("application"), .name = "\xED\xA0\x80", .byte = 1}));
 }
 
 TEST(Names, LimitBytes) {
   EXPECT_EQ(name_verdict(std::string(128, 'a')), "accepted");
-  EXPECT_THAT(
-      name_verdict(std::string(129, 'a')),
-      HasReason("name_too_long",
-                {{"what", noun("application")}, {"name", std::string(80, 'a') + "…"}, {"size", 129}, {"limit", 128}}));
+  const std::string name(129, 'a');
+  EXPECT_EQ(name_verdict(name),
+            message_for(errors::NameTooLong{.what = noun("application"), .name = name, .size = 129, .limit = 128}));
   EXPECT_TRUE(check_name(std::string(300, 'a'), "comment", 300));
 }
 
@@ -108,13 +105,22 @@ TEST(ConfigNames, ConsistOfSegmentsBetweenSlashes) {
 TEST(ConfigNames, LimitBytes) {
   const std::string segment(255, 'a');
   EXPECT_EQ(config_name_verdict(segment + "/" + segment), "accepted");
-  EXPECT_THAT(config_name_verdict(segment + "/" + segment + "/bc"),
-              HasReason("config_name_too_long", {{"name", std::string(80, 'a') + "…"}, {"size", 514}, {"limit", 512}}));
-  EXPECT_THAT(config_name_verdict(segment + "b"),
-              HasReason("name_too_long", {{"what", noun("segment of the config name")},
-                                          {"name", std::string(80, 'a') + "…"},
-                                          {"size", 256},
-                                          {"limit", 255}}));
+  const std::string name = segment + "/" + segment + "/bc";
+  EXPECT_EQ(config_name_verdict(name), message_for(errors::ConfigNameTooLong{.name = name, .size = 514, .limit = 512}));
+  EXPECT_EQ(config_name_verdict(segment + "b"),
+            message_for(errors::NameTooLong{
+                .what = noun("segment of the config name"), .name = segment + "b", .size = 256, .limit = 255}));
+}
+
+TEST(Names, AreEscapedAndShortenedInErrors) {
+  const auto quotes = [](const std::string& text) { return testing::HasSubstr('"' + text + '"'); };
+  EXPECT_THAT(name_verdict("a\nb"), quotes("a\\x0Ab"));
+  EXPECT_THAT(name_verdict(std::string_view("a\0", 2)), quotes("a\\x00"));
+  EXPECT_THAT(name_verdict("\x7F"), quotes("\\x7F"));
+  EXPECT_THAT(name_verdict("a\xFFz"), quotes("a\\xFFz"));
+  EXPECT_THAT(name_verdict("\xED\xA0\x80"), quotes("\\xED\\xA0\\x80"));
+  EXPECT_THAT(name_verdict(std::string(129, 'a')), quotes(std::string(80, 'a') + "…"));
+  EXPECT_THAT(config_name_verdict(std::string(514, 'a')), quotes(std::string(80, 'a') + "…"));
 }
 
 TEST(ConfigKeys, HaveFourPartsWithSlashesOnlyInTheName) {

@@ -87,7 +87,7 @@ def test_pages_of_other_sites_cannot_change_anything(node, key):
     console = begin(node)
     for forged in ({}, {"X-Requested-With": "XMLHttpRequest"}):
         refused = Client(node).put(f"/v1/configs/{key}", b"forged", headers={**console.cookie, **forged}, expect=403)
-        assert has_reason(refused, "console_header_required")
+        assert has_reason(refused, "console_header_required", header="X-Requested-With", value="config-center-console")
         Client(node).put(f"/v1/configs/{key}", b"x" * (1 << 20), headers={**console.cookie, **forged}, expect=403)
     console.get(f"/v1/configs/{key}", expect=404)
     Client(node).delete("/v1/session", headers=console.cookie, expect=403)

@@ -6,6 +6,7 @@
 
 #include "base/test_errors.h"
 #include "documents/keys/flat_keys.h"
+#include "store/sealing/errors.h"
 
 namespace cc::sealing {
 namespace {
@@ -56,11 +57,11 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
   for (const std::string_view value : {std::string_view("correct-horse"), kHard, std::string_view("two\nlines")}) {
     EXPECT_EQ(refused(Format::yaml, "url: db://shop:" + sealed(value) + "@db\n"), "");
     const std::string as_key = "{\"" + sealed(value) + "\": 1, \"" + sealed(value) + "\": 2}";
-    EXPECT_THAT(refused(Format::json, as_key), HasReason("sealed_value_misplaced"));
-    EXPECT_THAT(refused(Format::yaml, "key: |\n  " + sealed(value) + "\n"), HasReason("sealed_value_misplaced"));
-    EXPECT_THAT(refused(Format::text, "a\n" + sealed(value).substr(0, 60)),
-                HasReason("sealed_value_incomplete", {{"line", 2}}));
-    EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + sealed(value) + "]]></a>"), testing::HasSubstr("CDATA"));
+    EXPECT_EQ(refused(Format::json, as_key), message_for(errors::SealedValueMisplaced{}));
+    EXPECT_EQ(refused(Format::yaml, "key: |\n  " + sealed(value) + "\n"), message_for(errors::SealedValueMisplaced{}));
+    EXPECT_EQ(refused(Format::text, "a\n" + sealed(value).substr(0, 60)),
+              message_for(errors::SealedValueIncomplete{.line = 2}));
+    EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + sealed(value) + "]]></a>"), HasReason("sealed_value_in_cdata"));
   }
   std::string many;
   for (std::size_t i = 0; i <= kMaxValues; ++i)
@@ -97,8 +98,9 @@ TEST(SealedValues, AreBoundToAnApplicationAndEnvironment) {
   for (const ConfigKey& other : {ConfigKey{.environment = "prod", .application = "shop"},
                                  ConfigKey{.environment = "dev", .application = "billing"}}) {
     EXPECT_EQ(open_values(kKeys, other, Format::yaml, content), content);
-    EXPECT_THAT(check_values(kKeys, other, Format::yaml, content).error().message,
-                testing::StartsWith("line 2: the encrypted value is not valid in " + other.environment));
+    EXPECT_EQ(
+        check_values(kKeys, other, Format::yaml, content).error().message,
+        message_for(errors::SealedValueOutOfScope{.line = 2, .scope = other.environment + "/" + other.application}));
   }
   EXPECT_TRUE(has_sealed_values(content));
   EXPECT_FALSE(has_sealed_values("# write SEALED(…) here, or SEALED(abc)\n"));
@@ -146,8 +148,8 @@ TEST(SealedValues, WithSeveralLinesDoNotChangeOtherLines) {
 
 TEST(SealedValues, AreNotReplacedWithPlainTextByMistake) {
   const std::string before = "users:\n- " + sealed("correct-horse") + "\n- ann\npassword: " + sealed("battery") + "\n";
-  EXPECT_THAT(again(Format::yaml, before, "password: staple\n"),
-              HasReason("sealed_value_replaced_by_plain", {{"key", "password"}}));
+  EXPECT_EQ(again(Format::yaml, before, "password: staple\n"),
+            message_for(errors::SealedValueReplacedByPlain{.key = "password", .scope = "dev/shop"}));
   EXPECT_EQ(again(Format::yaml, before, "password: staple\n", PlaintextPolicy::taken), "password: staple\n");
   const std::string other = "password: " + sealed("staple") + "\n";
   EXPECT_EQ(again(Format::yaml, before, other), other);

@@ -6,6 +6,7 @@
 #include "base/system/file.h"
 #include "base/test_errors.h"
 #include "operations/deploy/hosts/fake_host.h"
+#include "operations/deploy/steps/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -97,7 +98,7 @@ TEST_F(ExecutorTest, ReportsAHostWithoutSystemdOnce) {
       .host = "a", .name = named("service x"), .check = "true", .action = "", .undo = "", .needs_systemd = true};
   const auto found = plan(hosts(), {{.name = "services", .steps = {service, service}}});
   ASSERT_FALSE(found);
-  EXPECT_THAT(found.error(), HasReason("host_without_systemd", {{"host", "a"}}));
+  EXPECT_EQ(found.error().message, message_for(errors::HostWithoutSystemd{.host = "a"}));
 }
 
 TEST_F(ExecutorTest, PlanListsPendingStepsAndChangesNothing) {
