@@ -65,7 +65,8 @@ TEST(Record, AClientReadsTheResponseOfAnotherRelease) {
 
 TEST(Record, NobodyReadsAValueOfTheWrongTypeOrSize) {
   for (const Reading reading : {Reading::strict, Reading::lenient}) {
-    EXPECT_EQ(machine_of(R"({"name":1,"owner":null})", reading).error().message, R"("name" must be a string)");
+    EXPECT_EQ(machine_of(R"({"name":1,"owner":null})", reading).error().message,
+              message_for(errors::MemberOfWrongType{.name = "name", .type = errors::JsonString{}}));
     for (const char* weight : {"-1", "1.5", "4294967296", "\"1\""})
       EXPECT_FALSE(machine_of(std::string(R"({"name":"a","owner":null,"weight":)") + weight + "}", reading)) << weight;
   }
@@ -73,7 +74,7 @@ TEST(Record, NobodyReadsAValueOfTheWrongTypeOrSize) {
 
 TEST(Record, AnErrorNamesThePositionInAList) {
   EXPECT_EQ(machine_of(R"({"name":"a","owner":null,"parts":[{"name":"b"},{"name":2}]})").error().message,
-            R"(parts[1]: "name" must be a string)");
+            "parts[1]: " + message_for(errors::MemberOfWrongType{.name = "name", .type = errors::JsonString{}}));
 }
 
 TEST(Record, OnlyAClientAcceptsAWordOfANewerServer) {

@@ -109,8 +109,8 @@ TEST(CheckXml, ChecksTheDeclarationStrictly) {
 }
 
 TEST(CheckXml, RejectsInvalidCommentsInstructionsAndSections) {
-  EXPECT_EQ(xml("<a><!-- a -- b --></a>"), "line 1, column 11: \"--\" inside a comment");
-  EXPECT_EQ(xml("<a><!-- a ---></a>"), "line 1, column 11: \"--\" inside a comment");
+  EXPECT_EQ(xml("<a><!-- a -- b --></a>"), error_at(1, 11, errors::XmlHyphensInComment{}));
+  EXPECT_EQ(xml("<a><!-- a ---></a>"), error_at(1, 11, errors::XmlHyphensInComment{}));
   EXPECT_EQ(xml("<a><!-- </a>"), unclosed_markup(4, "<!--"));
   EXPECT_EQ(xml("<a><![CDATA[ </a>"), error_at(1, 18, errors::XmlUnclosedCdata{}));
   EXPECT_EQ(xml("<a>]]></a>"), error_at(1, 4, errors::XmlCdataEndInText{}));

@@ -4,7 +4,9 @@
 #include <fmt/ranges.h>
 #include <gmock/gmock.h>
 
+#include "base/test_errors.h"
 #include "documents/formats/format.h"
+#include "documents/lint/errors.h"
 
 namespace cc::lint {
 namespace {
@@ -42,11 +44,22 @@ TEST(LintCheck, SaysWhoReadsWhatAndWhatToDo) {
   const auto said = [](std::string_view content, const Readers& readers) {
     return check(Format::yaml, content, readers).at(0).message;
   };
-  EXPECT_EQ(said("a: NO\n", named({"spring-boot"})), "Spring Boot reads NO as false. Quote it if you mean the string");
-  EXPECT_EQ(said("a: NO\n", named({"spring-boot", "pyyaml", "go-yaml"})),
-            "value NO is ambiguous: Spring Boot and PyYAML read it as false; go-yaml reads it as \"NO\". "
-            "Quote it if you mean the string");
-  EXPECT_EQ(said("a:\t1\n", named({"pyyaml"})), "tab after a colon: PyYAML rejects it. Use a space");
+  const std::string quote_it = message_for(errors::FixQuoteString{});
+  EXPECT_EQ(said("a: NO\n", named({"spring-boot"})),
+            fmt::format("{}. {}",
+                        message_for(errors::ParsersReadText{
+                            .parsers = "Spring Boot", .count = 1, .text = "NO", .value = "false"}),
+                        quote_it));
+  const ErrorValue both = errors::SeveralParsers{.others = "Spring Boot", .last = "PyYAML"};
+  EXPECT_EQ(
+      said("a: NO\n", named({"spring-boot", "pyyaml", "go-yaml"})),
+      fmt::format("{}: {}; {}. {}", message_for(errors::LintAmbiguousValue{.text = "NO"}),
+                  message_for(errors::ParsersReadIt{.parsers = both, .count = 2, .value = "false"}),
+                  message_for(errors::ParsersReadIt{.parsers = "go-yaml", .count = 1, .value = "\"NO\""}), quote_it));
+  EXPECT_EQ(said("a:\t1\n", named({"pyyaml"})),
+            fmt::format("{}: {}. {}", message_for(errors::LintTabAfterColon{}),
+                        message_for(errors::ParsersRejectIt{.parsers = "PyYAML", .count = 1}),
+                        message_for(errors::FixUseSpace{})));
 }
 
 TEST(LintCheck, ReportsProfileKeysThatSpringBootRefuses) {
@@ -213,7 +226,8 @@ TEST(LintCheck, ReportsMergeKeysAnchorsAndKeysForEachParser) {
     return all;
   };
   EXPECT_EQ(reads("a: &ä 1\n"), "PyYAML, go-yaml, serde_yaml: refused; ");
-  EXPECT_EQ(reads("a: &a:b 1\n"), "Spring Boot, PyYAML, go-yaml, serde_yaml: the start of the value; ");
+  EXPECT_EQ(reads("a: &a:b 1\n"),
+            "Spring Boot, PyYAML, go-yaml, serde_yaml: " + message_for(errors::AsStartOfValue{}) + "; ");
   EXPECT_EQ(reads("a: -.5\n"), "Spring Boot, go-yaml, js-yaml 5, serde_yaml: -0.5; PyYAML, js-yaml 4: \"-.5\"; ");
   EXPECT_THAT(reads("yes: 1\ntrue: 2\n"), testing::HasSubstr("Spring Boot: refused; PyYAML: the last one counts; "));
   EXPECT_EQ(reads("a:\t\n  b: 1\n"), "Spring Boot, PyYAML: refused; ");

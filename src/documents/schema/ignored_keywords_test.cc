@@ -8,6 +8,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/test_errors.h"
+#include "documents/schema/errors.h"
 #include "documents/schema/schema.h"
 
 namespace cc::schema {
@@ -40,10 +42,9 @@ TEST(IgnoredKeywords, AreThoseBesideRefUpToDraft7) {
   constexpr std::string_view kPort = R"({"minimum": 1, "$ref": "#/definitions/port", "maximum": 1023})";
   for (const std::string_view draft :
        {"http://json-schema.org/draft-04/schema#", "http://json-schema.org/draft-06/schema#", kDraft7.data()}) {
-    EXPECT_THAT(
-        ignored(port_schema(draft, kPort)),
-        ElementsAre(
-            "3:25 up to draft 7, JSON Schema ignores keywords next to $ref: minimum, maximum. Wrap the $ref in allOf"));
+    EXPECT_THAT(ignored(port_schema(draft, kPort)),
+                ElementsAre("3:25 " + message_for(errors::KeywordsIgnoredNextToRef{.keywords = "minimum, maximum"}) +
+                            ". " + message_for(errors::FixWrapRef{})));
   }
   EXPECT_THAT(ignored(port_schema("https://json-schema.org/draft/2019-09/schema", kPort)), IsEmpty());
   EXPECT_THAT(ignored(port_schema("https://json-schema.org/draft/2020-12/schema", kPort)), IsEmpty());

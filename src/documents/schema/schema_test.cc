@@ -213,9 +213,9 @@ TEST(Schema, ResolvesOnlyReferencesWithinTheDocument) {
                                        errors::ViolationWrongValue{.subject = "children[0].children[0].name",
                                                                    .expected = errors::DescribedString{}},
                                        "1")));
-  EXPECT_EQ(
-      refusal(R"({"properties": {"a": {"$ref": "https://example.com/a.json"}}})"),
-      "at /properties/a: " + message_for(errors::SchemaReferenceExternal{.reference = "https://example.com/a.json"}));
+  EXPECT_EQ(refusal(R"({"properties": {"a": {"$ref": "https://example.com/a.json"}}})"),
+            message_for(errors::AtSchemaPointer{.pointer = "/properties/a"}) + ": " +
+                message_for(errors::SchemaReferenceExternal{.reference = "https://example.com/a.json"}));
   EXPECT_EQ(refusal(R"({"$ref": "#/definitions/none"})"),
             message_for(errors::SchemaReferenceNotFound{.reference = "#/definitions/none"}));
 }
@@ -223,8 +223,11 @@ TEST(Schema, ResolvesOnlyReferencesWithinTheDocument) {
 TEST(Schema, RejectsInvalidSchemas) {
   EXPECT_THAT(refusal("{\"type\": \"object\",}"), HasReason("syntax_error", {{"line", 1}, {"column", 19}}));
   EXPECT_THAT(refusal(R"({"properties": {"a": {"type": "int"}}})"),
-              HasSubstr("at /properties/a: type must be null, boolean"));
-  EXPECT_EQ(refusal(R"({"required": true})"), "required must be a list of names");
+              HasReason("schema_keyword_invalid", {{"context", errors::AtSchemaPointer{.pointer = "/properties/a"}},
+                                                   {"keyword", "type"},
+                                                   {"expected", errors::KeywordTakesTypes{}}}));
+  EXPECT_EQ(refusal(R"({"required": true})"),
+            message_for(errors::SchemaKeywordInvalid{.keyword = "required", .expected = errors::KeywordTakesNames{}}));
   EXPECT_EQ(refusal("[]"), message_for(errors::SchemaNotObject{}));
   EXPECT_THAT(refusal(R"({"$schema": "http://json-schema.org/draft-03/schema#"})"), HasReason("schema_draft_unknown"));
   EXPECT_EQ(refusal(R"({"unevaluatedProperties": false})"),

@@ -77,7 +77,7 @@ TEST(Condition, AcceptsBothSpellingsOfABucket) {
 }
 
 TEST(Condition, RejectsUnknownMetrics) {
-  EXPECT_THAT(complaint("config_center_watcher > 1"), HasSubstr("did you mean \"config_center_watchers\"?"));
+  EXPECT_THAT(complaint("config_center_watcher > 1"), HasReason("did_you_mean", {{"name", "config_center_watchers"}}));
   EXPECT_THAT(complaint(R"(config_center_logins_total{user="x"} > 1)"),
               HasReason("metric_label_unknown", {{"label", "user"}, {"labels", "outcome"}}));
   EXPECT_EQ(complaint(R"(config_center_http_request_duration_seconds_bucket{le="0.1"} > 1)"), "none");

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "base/test_errors.h"
 #include "server/api/native/test_api.h"
 #include "server/api/probe/routes.h"
 #include "server/api/protocol.h"
@@ -76,7 +77,7 @@ TEST_F(NodeBehind, RefusesEveryChangeBeforeItLooksAtTheCredential) {
       target.replace(at, target.find('}') + 1 - at, "1");
     const http::Response response = api.send(method, target, {}, {}, "Bearer made-at-another-node");
     if (response.status == 503) {
-      EXPECT_THAT(response.bytes(), HasSubstr("nothing was changed")) << name;
+      EXPECT_THAT(response.bytes(), HasReason("nothing_was_changed")) << name;
       EXPECT_EQ(response.header("Retry-After"), "1") << name;
     } else if (response.status != 501 && response.status != 405) {
       answered.insert(name);
@@ -131,7 +132,7 @@ TEST_F(NodeBehind, DoesNotKeepAClientThatAnotherNodeCanServe) {
   group.pretend = [](consensus::Status& status) { status.left_behind = true; };
   const http::Response refused = publish_and_wait("admin")->value();
   EXPECT_EQ(refused.status, 503u);
-  EXPECT_THAT(refused.bytes(), testing::AllOf(HasSubstr("node_left_behind"), HasSubstr("nothing was changed")));
+  EXPECT_THAT(refused.bytes(), testing::AllOf(HasSubstr("node_left_behind"), HasReason("nothing_was_changed")));
 }
 
 TEST_F(NodeBehind, TellsItsReasonOnlyToCallersThatItKnows) {

@@ -14,8 +14,6 @@
 namespace cc::consensus {
 namespace {
 
-using testing::HasSubstr;
-
 class SnapshotTest : public LogFixture {
  protected:
   Options often(unsigned entries = 20) const {
@@ -285,7 +283,7 @@ TEST_F(LargeState, RejectsALostOrOldStateWithAnExplanation) {
   for (FakeStateMachine* machine : {&none, &old}) {
     const Error error = refused(large(), *machine);
     EXPECT_EQ(error.code, Code::corruption);
-    EXPECT_THAT(error.message, HasSubstr("restore a backup"));
+    EXPECT_THAT(error, HasReason("state_behind_log_start"));
   }
   FakeStateMachine machine(state());
   EXPECT_TRUE(opened(large(), machine)) << "nothing was changed";

@@ -341,7 +341,7 @@ TEST_F(Https, RejectsAnotherHostName) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unauthenticated);
   EXPECT_THAT(refused.error().message,
-              AllOf(HasSubstr("is for elsewhere.example.org"), HasSubstr("not for 127.0.0.1")));
+              HasReason("distrust_other_name", {{"names", "elsewhere.example.org"}, {"host", "127.0.0.1"}}));
 }
 
 TEST_F(Https, KeepsItsCertificateIfTheNewOneIsForAnotherHost) {

@@ -15,6 +15,7 @@
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/hosts/fake_host.h"
 #include "operations/deploy/steps/step.h"
+#include "operations/deploy/topology/errors.h"
 
 namespace cc::deploy {
 namespace {
@@ -102,12 +103,13 @@ TEST_F(NetworkCheck, ReportsUnreachableAndSlowConnections) {
   const auto findings = check_network(topology, topology.hosts[0], network);
   const CheckResult ports = find(findings, errors::CheckPortsOfHost{.host = "b"});
   EXPECT_EQ(ports.verdict, Verdict::fail);
-  EXPECT_THAT(in_english(ports.message), HasSubstr("(the node's Raft listener)"));
+  EXPECT_THAT(in_english(ports.message), HasReason("found_port_of", {{"owner", errors::PortOfRaft{}}}));
   EXPECT_EQ(find(findings, errors::CheckBandwidthToHost{.host = "b"}).verdict, Verdict::fail);
   EXPECT_EQ(in_english(find(findings, errors::CheckBandwidthToHost{.host = "b"}).message),
             message_for(errors::FoundAndRequired{.found = "94 Mbps", .required = "1000"}));
   EXPECT_EQ(find(findings, errors::CheckBandwidth{}).verdict, Verdict::not_tested);
-  EXPECT_THAT(in_english(find(findings, errors::CheckBandwidth{}).message), HasSubstr("to c"));
+  EXPECT_THAT(in_english(find(findings, errors::CheckBandwidth{}).message),
+              HasReason("found_bandwidth_not_measured", {{"hosts", "c"}}));
 }
 
 TEST_F(NetworkCheck, IgnoresHostsThatCannotBeChecked) {

@@ -175,11 +175,12 @@ TEST(Stages, RestartAVoterThatWorksOnlyWhileTheOthersDo) {
   EXPECT_TRUE(checked.good());
   EXPECT_EQ(in_english(phrases_of_script(checked.output)), message_for(errors::OtherVotersInStep{}));
   EXPECT_TRUE(unchecked.good()) << "the restart may repair it";
-  EXPECT_THAT(in_english(phrases_of_script(unchecked.output)),
-              testing::MatchesRegex("restarted without checking the other voters.*: it is stalled"));
+  EXPECT_EQ(in_english(phrases_of_script(unchecked.output)),
+            message_for(errors::OtherVotersNotChecked{.faults = "it is stalled"}));
   const ProcessResult refused = with_sick("2");
   EXPECT_FALSE(refused.good());
-  EXPECT_THAT(in_english(message_of_script(refused.errors)), testing::EndsWith("HOST: it is stalled"));
+  EXPECT_THAT(in_english(message_of_script(refused.errors)),
+              testing::EndsWith(message_for(errors::OtherVotersNotInStep{.faults = "it is stalled"})));
 }
 
 // A host whose data only the new release can read: `current` is the release that a node would run.

@@ -6,6 +6,7 @@
 #include "base/system/file.h"
 #include "base/test_errors.h"
 #include "operations/deploy/hosts/fake_host.h"
+#include "operations/deploy/scripts/errors.h"
 #include "operations/deploy/steps/errors.h"
 
 namespace cc::deploy {
@@ -77,7 +78,8 @@ TEST_F(ExecutorTest, PlanNamesAllUnreachableHosts) {
   };
   const auto found = plan(some, {{.name = "files", .steps = {make("a", "new"), make("b", "new"), make("c", "new")}}});
   ASSERT_FALSE(found);
-  EXPECT_THAT(found.error().message, HasSubstr("2 of 3 hosts cannot be checked:\n  a cannot"));
+  EXPECT_THAT(found.error().message,
+              HasSubstr(message_for(errors::HostsNotChecked{.count = 2, .total = 3}) + "\n  a cannot"));
   EXPECT_THAT(found.error().message, HasSubstr("\n  c cannot"));
 }
 
@@ -175,7 +177,8 @@ TEST_F(ExecutorTest, FailsIfAStepHasNoEffect) {
   step.action = "true\n";
   const ExecutionResult carried = carry({{.name = "one", .steps = {step}}});
   EXPECT_FALSE(carried.good);
-  EXPECT_THAT(in_english(carried.outcomes[0].message), HasSubstr("its check still reports: x is made"));
+  EXPECT_THAT(in_english(carried.outcomes[0].message),
+              HasSubstr(message_for(errors::CheckStillReports{}) + "x is made"));
 }
 
 TEST_F(ExecutorTest, StartsNothingIfAManualChangeWouldBeLost) {

@@ -7,6 +7,8 @@
 
 #include "base/system/file.h"
 #include "base/system/process.h"
+#include "base/test_errors.h"
+#include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/hosts/fake_host.h"
 #include "operations/deploy/steps/executor.h"
 #include "operations/deploy/test_installation.h"
@@ -33,8 +35,9 @@ TEST(Updates, UpdateReplicasBeforePrimariesAndWaitForEach) {
                           "after db2", "updates of nodes", "after the nodes", "updates of db1", "after db1"));
   EXPECT_TRUE(stages[6].one_host_after_the_other);
   EXPECT_THAT(stages[6].comes_last, HasSubstr("\nis_leader </dev/null\n"));
-  EXPECT_TRUE(std::ranges::any_of(stages[5].steps,
-                                  [](const Step& step) { return in_english(step.name) == "PostgreSQL replication"; }));
+  EXPECT_TRUE(std::ranges::any_of(stages[5].steps, [](const Step& step) {
+    return in_english(step.name) == message_for(errors::CheckDatabaseReplication{});
+  }));
 }
 
 TEST(Cleaning, KeepsTheFilesThatDestroyRestores) {

@@ -65,7 +65,8 @@ TEST_F(Sites, AreValidatedLikeComponents) {
               HasReason("topology_site_host_has_component", {{"host", "app3"}}));
   EXPECT_THAT(problem("sites:\n", "sites:\n  tokyo: {observers: [sg1]}\n"),
               HasReason("topology_host_in_two_sites", {{"host", "sg1"}, {"site", "tokyo"}}));
-  EXPECT_THAT(problem("10.1.0.10/24", "10.0.0.10/24"), HasSubstr("is the address of components.load_balancer"));
+  EXPECT_THAT(problem("10.1.0.10/24", "10.0.0.10/24"),
+              HasReason("topology_virtual_address_taken", {{"host", "components.load_balancer"}}));
   EXPECT_THAT(problem("      hosts: [sg1, sg2]", "      port: 7848\n      hosts: [sg1, sg2]"),
               HasReason("topology_port_taken",
                         {{"context", "sites.singapore.load_balancer.port"}, {"port", 7848}, {"host", "sg1"}}));

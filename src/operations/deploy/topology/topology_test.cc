@@ -166,7 +166,7 @@ TEST(Topology, RejectsTwoSourcesOfOneSecret) {
   EXPECT_THAT(with("backup: {storage: {credentials: a b, credentials_file: c}}\n"), HasReason("topology_secret_twice"));
   EXPECT_THAT(refusal("name: x\nhosts: {a: {address: 1.1.1.1}}\ncomponents:\n  database: {primary: a}\n"
                       "  app: {hosts: [a], settings: {database.password_file: pg}}\n"),
-              HasSubstr("is in the file secrets/database"));
+              HasReason("topology_deployed_password", {{"section", "database"}, {"folder", "secrets"}}));
 }
 
 TEST(Topology, AcceptsCredentialsAsAMappingAndAHealthCheckAsAList) {
@@ -233,8 +233,9 @@ TEST(Topology, RejectsOtherDocuments) {
 }
 
 TEST(Topology, RequiresEachHostExactlyOnce) {
-  EXPECT_THAT(with("  prometheus: {host: d}\n"),
-              HasSubstr("line 8: components.prometheus.host: there is no host \"d\""));
+  EXPECT_THAT(
+      with("  prometheus: {host: d}\n"),
+      HasReason("topology_misspelled_host", {{"context", "line 8: components.prometheus.host"}, {"name", "d"}}));
   EXPECT_THAT(with("  load_balancer: {hosts: [a, a]}\n"), HasReason("topology_host_twice", {{"host", "a"}}));
   EXPECT_THAT(with("  database: {primary: a, replicas: [a]}\n"),
               HasReason("topology_already_primary", {{"host", "a"}}));

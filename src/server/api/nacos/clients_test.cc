@@ -11,6 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
+#include "base/test_errors.h"
 #include "server/api/nacos/payload.h"
 #include "server/service/access/users.h"
 #include "server/service/cluster/test_instances.h"
@@ -378,7 +379,7 @@ TEST_F(NacosClients, ChangeNothingAtANodeThatIsBehind) {
   const Revision before = node.view().revision();
   node.group().of_several = node.group().without_leader = true;
   for (const Message& refused : {publish(client, "a", "2"), ask(client, "ConfigRemoveRequest", config("a"), "new")})
-    EXPECT_TRUE(std::string_view(refused.body.at("message").as_string()).contains("nothing was changed"));
+    EXPECT_TRUE(HasReason("nothing_was_changed").matches(std::string_view(refused.body.at("message").as_string())));
   EXPECT_EQ(node.view().revision(), before);
 }
 

@@ -2,6 +2,7 @@
 // as such.
 #include <gmock/gmock.h>
 
+#include "base/test_errors.h"
 #include "server/api/native/test_api.h"
 
 namespace cc::api::native {
@@ -156,7 +157,8 @@ TEST_F(ReadConsistencyTest, RejectsInvalidValuesWithTheCorrectForm) {
     EXPECT_EQ(api.get(target + and_ + "min_revision=-1").status, 400u) << target;
     EXPECT_EQ(api.get(target + and_ + "min_revision=").status, 400u) << target;
   }
-  EXPECT_THAT(api.get("/v1/configs?min_revison=3").bytes(), HasSubstr("did you mean \\\"min_revision\\\"?"));
+  EXPECT_THAT(error_message(api.get("/v1/configs?min_revison=3")),
+              HasReason("query_parameter_mistyped", {{"near", "min_revision"}}));
   EXPECT_EQ(api.put(kRead + "?consistency=strong", "2").status, 400u) << "a change is what it is";
   EXPECT_EQ(api.get("/healthz?consistency=strong").status, 400u);
 }

@@ -82,5 +82,8 @@ inline boost::json::object json_of(const http::Response& response) {
 inline std::string error_code(const http::Response& response) {
   return std::string(std::string_view(json_of(response).at("error").at("code").as_string()));
 }
+inline std::string error_message(const http::Response& response) {
+  return std::string(std::string_view(json_of(response).at("error").at("message").as_string()));
+}
 
 }  // namespace cc::api::native

@@ -77,7 +77,8 @@ TEST_F(SettingsTest, RejectsUnknownVariablesWithASuggestion) {
     return checked ? "" : checked.error().message;
   };
   EXPECT_THAT(error("CONFIG_CENTER_SERVER_PROT=1"),
-              AllOf(HasSubstr("CONFIG_CENTER_SERVER_PROT"), HasSubstr("did you mean CONFIG_CENTER_SERVER_PORT?")));
+              HasReason("setting_variable_misspelled",
+                        {{"variable", "CONFIG_CENTER_SERVER_PROT"}, {"near", "CONFIG_CENTER_SERVER_PORT"}}));
   EXPECT_NE(error("CONFIG_CENTER_SEVER_PORT=1"), "");
   for (const char* known :
        {"CONFIG_CENTER_SERVER_PORT=1", "CONFIG_CENTER_RAFT_SECRET_FILE=x", "CONFIG_CENTER_TOKEN=x", "PATH=/bin",

@@ -4,6 +4,7 @@
 
 #include "base/test_errors.h"
 #include "base/text/text.h"
+#include "server/identity/errors.h"
 #include "server/service/configs/drafts.h"
 #include "server/service/test_node.h"
 
@@ -11,7 +12,6 @@ namespace cc::service {
 namespace {
 
 using namespace std::chrono_literals;
-using testing::HasSubstr;
 
 const ConfigKey kReviewed = ConfigKey::parse("prod/shop/default/application.yaml").value();
 
@@ -139,7 +139,8 @@ TEST_F(ChangeRequestsTest, RecordsWhyAScheduledRequestCannotBePublished) {
   node.grant("li", {.role = Role::publisher}, true);
   node.clock().advance(3h);
   ASSERT_TRUE(node.run(publish_due_change_request(node.context(), {.number = 1, .due = due})));
-  EXPECT_THAT(read(1).events.back().text, HasSubstr("li may not publish"));
+  EXPECT_THAT(read(1).events.back().text,
+              HasReason("user_lacks_permission_in_scope", {{"name", "li"}, {"action", errors::ActionPublish{}}}));
   EXPECT_EQ(content(), "a: 1\n");
 }
 

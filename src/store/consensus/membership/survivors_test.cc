@@ -36,8 +36,8 @@ TEST(Survivors, AdviceNamesTheBestVoterAndAnyNewerLog) {
       {.node = 2, .survivor = Survivor{.votes = true, .end = {.term = 3, .index = 50}}},
       {.node = 3, .survivor = Survivor{.votes = false, .end = {.term = 3, .index = 51}}},
       {.node = 4, .survivor = Survivor{.votes = true, .end = {.term = 9, .index = 99}}, .observer_only = true}};
-  EXPECT_THAT(advise_recovery(all).message,
-              testing::AllOf(testing::HasSubstr("set raft.recover to 2:3:50:"), testing::HasSubstr("use 4:9:99:")));
+  EXPECT_THAT(advise_recovery(all).message, HasReason("majority_lost_data", {{"code", "2:3:50:00000000"}}));
+  EXPECT_THAT(advise_recovery(all).message, HasReason("observer_has_newer_log", {{"code", "4:9:99:00000000"}}));
   EXPECT_THAT(advise_recovery({all[0], all[1]}).message, testing::Not(HasReason("observer_has_newer_log")));
 }
 

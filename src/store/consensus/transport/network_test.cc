@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "base/crypto/crypto.h"
+#include "base/test_errors.h"
 #include "store/consensus/transport/network_fixture.h"
 #include "store/consensus/transport/proxy_fixture.h"
 
@@ -11,7 +12,6 @@ namespace cc::consensus {
 namespace {
 
 using ::testing::ElementsAreArray;
-using ::testing::HasSubstr;
 
 using NetworkTest = NetworkFixture;
 
@@ -284,13 +284,13 @@ TEST_F(NetworkTest, RejectsAnUnusableAddressImmediately) {
   const auto one = node(1);
   one->start();
   NetworkOptions taken = options();
-  for (const auto& [listen, says] : std::map<std::string, std::string>{{one->peer().address, "another node"},
-                                                                       {"192.0.2.1:7848", "of this machine"}}) {
+  for (const auto& [listen, remedy] : std::map<std::string, std::string>{
+           {one->peer().address, "raft_choose_other_port"}, {"192.0.2.1:7848", "raft_use_local_address"}}) {
     taken.listen = listen;
     const auto refused = listen_on_tcp(taken, {}, *one);
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, Code::unavailable);
-    EXPECT_THAT(refused.error().message, HasSubstr(says));
+    EXPECT_THAT(refused.error(), HasReason(remedy));
   }
   taken.listen = "nowhere";
   EXPECT_EQ(listen_on_tcp(taken, {}, *one).error().code, Code::invalid_argument);

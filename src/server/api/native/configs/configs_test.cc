@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "base/system/zip.h"
+#include "base/test_errors.h"
 #include "server/api/native/test_api.h"
 
 namespace cc::api::native {
@@ -152,7 +153,7 @@ TEST(Configs, NamesUnknownQueryParameters) {
   TestApi api;
   const auto refused = api.get(std::string(kConfig) + "?versoin=1");
   EXPECT_EQ(refused.status, 400u);
-  EXPECT_THAT(std::string(refused.bytes()), HasSubstr("did you mean \\\"version\\\"?"));
+  EXPECT_THAT(error_message(refused), HasReason("query_parameter_mistyped", {{"near", "version"}}));
   for (const char* query : {"?wait=1s", "?after=x", "?after=-1", "?after=1&wait=6m", "?after=1&wait=30", "?version=x",
                             "?version=1&after=1"})
     EXPECT_EQ(api.get(std::string(kConfig) + query).status, 400u) << query;
@@ -190,7 +191,8 @@ TEST(Drafts, ReturnsTheErrorsOfADraft) {
   EXPECT_FALSE(json_of(saved).at("valid").as_bool());
   const boost::json::object problem = json_of(saved).at("problem").as_object();
   EXPECT_EQ(problem.at("line").to_number<int>(), 2);
-  EXPECT_THAT(std::string(problem.at("message").as_string()), HasSubstr("application.yaml: line 2"));
+  EXPECT_THAT(std::string(problem.at("message").as_string()),
+              HasReason("syntax_error", {{"context", "application.yaml"}, {"line", 2}}));
   const auto refused = api.put(std::string(kConfig) + "?from=draft", "");
   EXPECT_EQ(refused.status, 400u);
   EXPECT_EQ(json_of(refused).at("error").at("message"), problem.at("message"));

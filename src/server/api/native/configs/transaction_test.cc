@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 #include <gmock/gmock.h>
 
+#include "base/test_errors.h"
 #include "server/api/native/test_api.h"
 
 namespace cc::api::native {
@@ -113,7 +114,7 @@ TEST_F(SeveralDrafts, AreAllKeptIfOneHasChangedOrIsInvalid) {
   EXPECT_THAT(std::string(late.bytes()), HasSubstr("dev/shop/default/a.yaml"));
   const auto broken = publish({other, save("a.yaml", "a: [")});
   EXPECT_EQ(broken.status, 400u);
-  EXPECT_THAT(std::string(broken.bytes()), HasSubstr("dev/shop/default/a.yaml: line"));
+  EXPECT_THAT(error_message(broken), HasReason("syntax_error", {{"context", "dev/shop/default/a.yaml"}}));
   EXPECT_EQ(content("b.yaml"), "404");
   EXPECT_EQ(json_of(api.get("/v1/drafts")).at("items").as_array().size(), 2u);
 }

@@ -2,8 +2,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/test_errors.h"
 #include "base/text/text.h"
 #include "server/api/native/test_api.h"
+#include "server/identity/errors.h"
 
 namespace cc::api::native {
 namespace {
@@ -249,7 +251,8 @@ TEST_F(IdentityApi, ListsFiltersAndExportsAuditRecords) {
   const json::object record = found.at("items").at(0).as_object();
   EXPECT_EQ(record.at("action").as_string(), "user.list");
   EXPECT_EQ(record.at("revision").to_number<int>(), 0);
-  EXPECT_THAT(std::string(record.at("message").as_string()), HasSubstr("ann may not manage users"));
+  EXPECT_THAT(std::string(record.at("message").as_string()),
+              HasReason("user_lacks_permission", {{"name", "ann"}, {"action", errors::ActionManageUsers{}}}));
 
   const json::object made = json_of(api.get("/v1/audit?action=user.create&target=ann")).at("items").at(0).as_object();
   EXPECT_EQ(made.at("after").at("display_name").as_string(), "Ann");
