@@ -66,8 +66,7 @@ def test_rejects_a_node_with_the_data_of_another_cluster(make_group):
     node.kill()
     node.wipe()
     shutil.copytree(others[2].data, node.data, dirs_exist_ok=True)
-    reason = node.refusal()
-    assert "other cluster" in reason, reason
+    assert has_reason(node.refusal(), "peer_of_other_cluster")
     publish(ours, 3, "ours goes on")
     node.wipe()
     ours.start()
@@ -84,11 +83,13 @@ def test_rejects_a_second_node_with_the_same_id(make_group):
         raft_listen=f"127.0.0.1:{group.place.port(2, 'raft')}",
     )
     try:
-        reason = intruder.refusal()
+        output = intruder.refusal()
     finally:
         group.nodes[2] = second
         intruder.close()
-    assert "2" in reason and ("taken" in reason or "node_id" in reason or "another" in reason), reason
+    assert "2" in output and (has_reason(output, "node_id_taken") or has_reason(output, "node_id_already_running")), (
+        output
+    )
     publish(group, 2, "the first goes on")
     group.wait_one()
 

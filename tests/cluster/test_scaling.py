@@ -1,6 +1,7 @@
 """Nodes that all have the same settings, as in a StatefulSet, and the jobs that run before and after they change."""
 
 import json
+import re
 
 import pytest
 
@@ -116,7 +117,10 @@ def test_an_observer_joins_through_any_voter_and_its_keys_get_no_vote(make_group
     group[4].start(wait=False)
     wait_until(lambda: has_reason(follower.log(), "certificate_of_observer_cannot_vote"), "node 4 is refused")
     group[7].start(wait=False)
-    wait_until(lambda: "raft.admit_voters does not allow node 7" in follower.log(), "node 7 is refused")
+    wait_until(
+        lambda: has_reason(follower.log(), "node_not_admitted", setting="raft.admit_voters", node=7),
+        "node 7 is refused",
+    )
     group[6].start()
     assert memberships(group, 6) == {1: "voter", 2: "voter", 3: "voter", 6: "observer"}
     publish(group, 6, "through the observer")
@@ -136,8 +140,8 @@ def test_recovers_once_after_two_of_three_folders_are_lost(make_group):
         lambda: has_reason(text := readiness(group[1]), "observer_has_newer_log", node=6) and text,
         "the cause is named",
     )
-    code = told.split("set raft.recover to ")[1].split()[0]
-    assert code.startswith("3:")
+    code = re.search(r"\b3:\d+:\d+:[0-9a-f]{8}", told)[0]
+    assert has_reason(told, "majority_lost_data", node=3, code=code)
     wait_until(lambda: all(code in node.log() for node in group), "all nodes log the way out")
     assert code in group.client(3).put(config(KEY), b"refused").text
     group[3].wait_ready()

@@ -1,6 +1,7 @@
 """Rolling upgrades of three nodes, between two command versions of the current program."""
 
 from harness.client import config
+from harness.errors import has_reason
 from harness.node import wait_until
 from harness.upgrade.next_release import (
     TEST_VERSION,
@@ -70,14 +71,12 @@ def test_old_release_is_refused_after_the_upgrade(make_group):
     old = group[3]
     old.stop()
     install(old, upgraded=False)
-    assert "written by a newer version" in old.refusal()
+    assert has_reason(old.refusal(), "state_commands_too_new")
 
     # Without data it starts, but cannot join.
     old.wipe()
     old.start(wait=False)
-    wait_until(
-        lambda: "install the version that the other nodes run" in old.log_since_start(), "the node logs what to do"
-    )
+    wait_until(lambda: has_reason(old.log_since_start(), "node_too_old_for_cluster"), "the node logs what to do")
     assert old.probe("/readyz") != 200
     old.kill()
 

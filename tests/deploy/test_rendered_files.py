@@ -133,7 +133,7 @@ def test_node_accepts_its_settings(file, tmp_path, certificate):
     warnings = [
         line
         for line in output_of(BINARY, *command[1:], env=environment(tmp_path), cwd=tmp_path).splitlines()
-        if line.startswith("warning:") and "not for any name" not in line
+        if line.startswith("warning:") and not has_reason(line, "warning_certificate_other_names")
     ]  # this machine is not the host
     assert not warnings
 

@@ -82,7 +82,7 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
         return bed.run("app1", "systemctl show -P MainPID config-center")
 
     # Each problem is reported with its remedy before a node starts.
-    assert "GRANT CREATE ON DATABASE center TO shop" in checked("login to PostgreSQL")
+    assert "GRANT CREATE ON DATABASE center TO shop" in checked(message_for("step_login", server="PostgreSQL"))
     sql("GRANT CREATE ON DATABASE center TO shop")
     assert has_reason(shop("deploy", "apply", "--package", packages.good, expect=1), "node_file_missing")
     bed.run("app1", f"mkdir -p /etc/config-center; umask 077; echo {CACHE_PASSWORD} >/etc/config-center/redis")
@@ -103,7 +103,7 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
     before = node_process()
     password_file.write_text(NEW_PASSWORD + "\n")
     assert PASSWORD not in shop("deploy", "plan")
-    assert "login to PostgreSQL" in shop("deploy", "apply", expect=1)
+    assert message_for("step_login", server="PostgreSQL") in shop("deploy", "apply", expect=1)
     assert node_process() == before
     bed.run("own", f"""echo '"shop" "{NEW_PASSWORD}"' >/etc/pgbouncer/userlist.txt; systemctl restart pgbouncer""")
     shop("deploy", "apply")

@@ -117,7 +117,8 @@ def test_firewall_between_two_hosts(shop):
         "nft delete table inet wall",
     ):
         told = deploy(shop, expect=1)
-    assert "not reached: 7848 (the node's Raft listener)" in told, told
+    port = message_for("found_port_of", port=7848, owner=message_for("port_of_raft"))
+    assert has_reason(told, "found_ports_not_reached", ports=port), told
     assert_as_before(shop)
     assert_goes_on(shop)
 

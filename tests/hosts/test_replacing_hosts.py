@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from harness.errors import has_reason
+from harness.errors import has_reason, message_for
 from harness.hosts.installation import VIRTUAL, Installation
 from harness.hosts.load import Load
 
@@ -72,7 +72,9 @@ def test_redis_is_replaced_the_replica_first(shop):
         shop("deploy", "apply", expect=1), "found_cache_version_older", version=7, primary_version=8, primary="cache2"
     )
     shop.bed.reinstall("cache1", 13)
-    assert "current primary in /etc/redis/redis.conf" in shop("deploy", "apply"), "cache1 was the initial primary"
+    assert message_for("step_current_primary", file="/etc/redis/redis.conf") in shop("deploy", "apply"), (
+        "cache1 was the initial primary"
+    )
     assert redis(shop, "cache1", "role")[:2] == ["slave", shop.bed.address("cache2")]
     state = redis(shop, "cache2", "sentinel masters", port=26379)
     assert state[state.index("num-other-sentinels") + 1] == "2", "the replaced ones do not count"

@@ -9,6 +9,7 @@ import pytest
 from harness import ROOT
 from harness.client import config, log_in
 from harness.command import Command
+from harness.errors import message_for
 from harness.node import StartFailed, wait_until
 from harness.receivers import Endpoint
 
@@ -115,10 +116,10 @@ def test_needs_no_metrics_port(make_alerting, endpoint):
     [
         (
             "webhooks: ['http://a']\nrules: [{name: A, expr: 'nothing > 1'}]",
-            "line 2: rules.1.expr: nodes have no metric",
+            "line 2: rules.1.expr: " + message_for("metric_unknown", metric="nothing", suggestion=""),
         ),
         ("webhooks: ['http://a:b']\nrules: []", "alerts.yml"),
-        ("webhooks: {a: b}\nrules: []", "line 1: webhooks: must be a list"),
+        ("webhooks: {a: b}\nrules: []", "line 1: webhooks: " + message_for("field_not_list_of_values")),
     ],
 )
 def test_rejects_an_invalid_file_with_the_line(make_node, tmp_path, text, said):
@@ -126,7 +127,8 @@ def test_rejects_an_invalid_file_with_the_line(make_node, tmp_path, text, said):
     file.write_text(text)
     with pytest.raises(StartFailed) as failed:
         make_node(monitoring_alert_rules=file)
-    assert said in failed.value.output and "monitoring.alert_rules" in failed.value.output
+    output = failed.value.output.replace('\\"', '"')  # The log escapes quotation marks.
+    assert said in output and "monitoring.alert_rules" in output
 
 
 def test_accepts_the_examples_of_the_documentation(tmp_path):

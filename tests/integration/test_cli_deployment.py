@@ -115,7 +115,8 @@ def test_topology_is_created_and_checked(command, tmp_path):
             "settings: {server.timout: 1s}",
         )
     )
-    assert 'did you mean "server.timeout"' in command("deploy", "topology", "check", "-t", file, expect=2).stderr
+    refused = command("deploy", "topology", "check", "-t", file, expect=2).stderr
+    assert has_reason(refused, "did_you_mean", name="server.timeout")
     file.write_text(
         text.replace(
             "# settings:             # of all nodes: config-center node settings reference",

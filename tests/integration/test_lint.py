@@ -6,6 +6,7 @@ import os
 import pytest
 
 from harness.command import Command
+from harness.errors import message_for
 
 
 @pytest.fixture
@@ -40,12 +41,14 @@ def test_some_warnings_need_a_given_parser(lint, tmp_path):
     (tmp_path / "a.yaml").write_text("port: 1\nPort: 2\n")
     assert lint("a.properties", "a.yaml").stdout == ""
     told = lint("a.properties", "a.yaml", "--reader", "typesafe-config", "--reader", "go-yaml").stdout.splitlines()
-    assert told == [
-        "a.properties:1:1: warning: the key has both a value and nested keys: Typesafe Config treats it as having no value. "
-        "Rename one of them [properties-parent-key]",
-        "a.yaml:2:1: warning: the key differs from another only in case: go-yaml treats it as the same key when used through viper or agollo. "
-        "Keep only one of them [yaml-case]",
-    ]
+
+    def warning(problem, parser, treated_as, fix):
+        reading = message_for("parsers_treat_it", parsers=parser, count=1, what=message_for(treated_as))
+        return f"warning: {message_for(problem)}: {reading}. {message_for(fix)}"
+
+    parent_key = warning("lint_parent_key", "Typesafe Config", "as_no_value", "fix_rename_one")
+    key_case = warning("lint_key_case", "go-yaml", "as_same_key_in_viper", "fix_keep_one")
+    assert told == [f"a.properties:1:1: {parent_key} [properties-parent-key]", f"a.yaml:2:1: {key_case} [yaml-case]"]
 
 
 def test_corrects_only_unambiguous_problems(lint, tmp_path):

@@ -7,7 +7,7 @@ import pytest
 
 from harness.client import log_in
 from harness.command import Command
-from harness.errors import has_reason
+from harness.errors import has_reason, message_for
 from harness.node import wait_until
 from harness.shifted_clock import DAY
 from harness.state_file import edited_state
@@ -55,7 +55,8 @@ def test_deletes_remains_of_restores_and_crashes_after_a_while(cli, make_node):
     assert told["due"] and {each["path"] for each in told["removed"]} == {str(old), str(crashed)}
     assert old.exists() and crashed.exists()
     assert (
-        f"removed {old} (1002 B, set aside by a restore)" in cli("node", "maintenance", "--data-dir", node.data).stdout
+        f"removed {old} (1002 B, {message_for('leftover_of_restore')})"
+        in cli("node", "maintenance", "--data-dir", node.data).stdout
     )
     assert not old.exists() and not crashed.exists() and new.exists() and working.exists()
     assert not cli.json("node", "maintenance", "--data-dir", node.data, "--dry-run")["due"]

@@ -6,7 +6,7 @@ import pytest
 
 from harness.client import draft, log_in, releases
 from harness.command import Command
-from harness.errors import has_reason
+from harness.errors import has_reason, message_for
 from harness.node import free_port
 from harness.old_apollo import OldApollo
 from harness.old_companies import (
@@ -365,7 +365,7 @@ def test_a_permission_of_nacos_is_a_regular_expression(cli, node, plan, nacos):
     move_nacos(cli, plan)
     assert nacos_client_gets(node, f"{PROD}/DEFAULT_GROUP/order-prod.yml", "report", "pay123") == "size: 3\n"
     assert nacos_client_gets(node, f"{PROD}/DEFAULT_GROUP/pay-prod.yml", "report", "pay123") == 403
-    assert "(A|B)" in plan.read_text().partition("What else stays behind")[2]
+    assert "(A|B)" in plan.read_text().partition(message_for("plan_about_left_behind"))[2]
 
 
 def test_a_repeated_move_names_the_logins_that_have_changed_in_nacos(cli, plan, nacos):

@@ -9,7 +9,7 @@ import urllib.parse
 import pytest
 
 from harness.client import Client, log_in
-from harness.errors import has_reason
+from harness.errors import has_reason, message_for
 from harness.nacos_grpc import NacosGrpc
 from harness.node import ADMIN_PASSWORD, Node, free_port, wait_until
 
@@ -268,10 +268,8 @@ def test_admin_api_publishes_reads_and_deletes(admin, nacos, app):
     assert found.items() >= (config | {"content": "{}", "type": "text", "desc": "first"}).items()
     admin.put(f"/v1/schemas/dev/{app}/default/a.json", {"type": "object"}, expect=201)
     for headers in (token, token | {"betaIps": "10.0.0.7"}):
-        assert (
-            "must be an object"
-            in nacos("POST", ADMIN_API, config | {"content": "[]"}, headers=headers, expect=400).text
-        )
+        refused = nacos("POST", ADMIN_API, config | {"content": "[]"}, headers=headers, expect=400)
+        assert has_reason(refused.text, "violation_wrong_value", expected=message_for("described_object"))
     assert nacos("DELETE", ADMIN_API, **config, headers=token).json() == done
     nacos("GET", ADMIN_API, **config, headers=token, expect=404)
 

@@ -4,6 +4,7 @@ import pytest
 
 from harness.client import log_in
 from harness.command import Command
+from harness.errors import has_reason
 from harness.node import Node, StartFailed, free_port, wait_until
 
 SECRET = "the nodes of one group know this, and nobody else"
@@ -53,6 +54,5 @@ def test_cluster_of_named_nodes(nodes, tmp_path):
 def test_rejects_invalid_names_with_an_explanation(make_node, name):
     with pytest.raises(StartFailed) as failed:
         make_node(raft_node_id=name)
-    assert "raft.node_id" in failed.value.output and (
-        "node-a" in failed.value.output or "between 1" in failed.value.output
-    )
+    reason = "node_id_out_of_range" if name == "0" else "invalid_node_id"
+    assert "raft.node_id" in failed.value.output and has_reason(failed.value.output, reason)

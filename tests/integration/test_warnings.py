@@ -37,7 +37,7 @@ def test_every_way_to_publish_returns_the_same_warnings(admin, cli, app, key, tm
     file.write_bytes(b"a: 0755\n")
     for dry_run in (["--dry-run"], []):
         done = cli("publish", key, "--file", str(file), *dry_run)
-        assert f"warning: {key}:1:4: value 0755 is ambiguous: " in done.stderr
+        assert f"warning: {key}:1:4: {message_for('lint_ambiguous_value', text='0755')}: " in done.stderr
     assert "warnings" not in admin.publish(key, b"a: 1\n")
 
 
@@ -57,7 +57,8 @@ def test_an_import_from_spring_warns_only_about_spring_boot(cli, app, tmp_path):
     (tmp_path / "repo").mkdir()
     (tmp_path / "repo" / f"{app}.yml").write_text("country: NO\n---\nday: 2026-12-18\n")
     told = cli("apply", tmp_path / "repo", "--to", "dev", "--from", "spring", "--dry-run").stderr
-    assert "Spring Boot reads NO as false. Quote it if you mean the string" in told
+    problem = message_for("parsers_read_text", parsers="Spring Boot", count=1, text="NO", value="false")
+    assert f"{problem}. {message_for('fix_quote_string')}" in told
     assert "PyYAML" not in told
 
 

@@ -328,7 +328,7 @@ def test_backup_is_verified_only_if_its_history_was_restored(place, command_of):
     postgres.sql(f"GRANT TEMPORARY ON DATABASE {DATABASE} TO {ROLE}")
     for level in ("rows", "restored"):
         refused = command_of(node, database_host="127.0.0.1:1")(*verify, "--level", level, expect=1).stderr
-        assert "is not verified, because the trial restore of its history failed: PostgreSQL at" in refused
+        assert has_reason(refused, "backup_history_not_verified") and has_reason(refused, "database_failed")
     without = command_of(node, database_host="")
     assert "--without-archive" in without(*verify, expect=1).stderr
     assert "does not count as verified" in without(*verify, "--without-archive").stderr
