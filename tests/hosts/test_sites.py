@@ -10,6 +10,7 @@ import time
 from harness.errors import message_for
 from harness.hosts.installation import VIRTUAL, Installation
 from harness.hosts.load import Load
+from harness.upgrade.installed import under_real_clients
 from harness.upgrade.next_release import GATED_PATH
 
 VOTERS, OBSERVERS = ["app1", "app2", "app3"], ["far1", "far2"]
@@ -129,7 +130,9 @@ def upgrade_the_command_version_and_go_back(shop, bed, packages):
         return [bed.run(host, "systemctl show -P MainPID config-center") for host in HOSTS]
 
     key = json.loads(shop.request("POST", "/v1/keys", b'{"application": "shop", "environment": "dev"}')[1])
-    with no_failure(shop):
+    balancer, tls = bed.address("app1"), f"ssl verify required ca-file {shop.ca_file}"
+    http, grpc = f"{balancer}:443 {tls}", f"{balancer}:1443 {tls} alpn h2"
+    with under_real_clients(shop.folder / "clients", shop.log_in(), http, grpc), no_failure(shop):
         shop("deploy", "apply", "--package", packages.next_release)
     assert shop.to_do() == []
     eventually(lambda: b"reason" not in shop.request("PUT", GATED_PATH, b"{}", (200, 201, 503))[1], "the gate opens")
