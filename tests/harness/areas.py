@@ -66,7 +66,7 @@ AREAS = {area.name: area for area in [
     Area("fuzz", "the fuzzers' seeds and their mutations", "ci", targets="fuzz_replays", runner="ctest"),
     Area("ldap", "logins with OpenLDAP and Samba", "release", "ldap", PROGRAMS, root=True,
          wrapper="tests/ldap/isolated"),
-    Area("kubernetes", "the images and the Helm chart on Kubernetes", "release stress", "services kubernetes", PROGRAMS,
+    Area("kubernetes", "the images and the Helm chart on Kubernetes", "release stress", "services clients kubernetes", PROGRAMS,
          root=True, wrapper="tests/kubernetes/with_cluster"),
     Area("arm64", "the cross build, under qemu", "release", "arm64", PROGRAMS, wrapper="tests/arm64/emulated",
          build="script/package --architecture arm64"),

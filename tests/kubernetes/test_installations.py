@@ -19,7 +19,10 @@ from harness.kubernetes.guide import follow, use_as_default, values_file
 from harness.kubernetes.kube import CHART, Release, eventually, run, url_host
 from harness.kubernetes.traffic import VALUES, Traffic
 from harness.object_stores import BUCKET, Swift
-from harness.upgrade.next_release import NEXT_RELEASE, wait_until_gate_opens
+from harness.upgrade.installed import under_real_clients
+from harness.upgrade.next_release import NEXT_RELEASE, assert_gate_is_closed, wait_until_gate_opens
+
+SITE = "config-center-far"  # the release of an observer beside the voters
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -100,9 +103,20 @@ def test_one_node_becomes_three_and_one_again(namespace, images):
 def install_for_production(namespace, object_store):
     values = yaml.safe_load(values_file("values.yaml"))
     values = {"secrets": values["secrets"], "settings": {**VALUES["settings"], "backup": {"storage": object_store}}}
+    values["settings"]["raft"] = {"admit_observers": f"{SITE}-*", "observer_environments": f"{SITE}-*=prod,dev"}
+    values["networkPolicy"] = {"peersFrom": [{"podSelector": {}}]}
     (namespace.folder / "values.yaml").write_text(json.dumps(values))
     follow("production", namespace, KEY_ID=Swift.USER, SECRET_KEY=Swift.KEY)
     return Release(namespace)
+
+
+def install_observer(voters):
+    site, domain = Release(voters.namespace, SITE), f"{voters.name}-nodes.{voters.namespace.name}.svc.cluster.local"
+    observer = {"enabled": True, "voters": [f"{pod}@{pod}.{domain}:7848" for pod in voters.pods]}
+    values = {**VALUES, "replicas": 1, "existingSecret": voters.name, "observer": observer}
+    site.helm("install", {**values, "networkPolicy": {"peersFrom": [{"podSelector": {}}]}}, "--wait")
+    site.wait_writable()
+    return site
 
 
 def test_upgrade_to_a_newer_command_version_goes_back_only_by_the_backup(namespace, object_store):
@@ -112,10 +126,17 @@ def test_upgrade_to_a_newer_command_version_goes_back_only_by_the_backup(namespa
 
     key = "dev/shop/default/upgrade.txt"
     release = install_for_production(namespace, object_store)
+    site = install_observer(release)
     release.admin.publish(key, "before")
     backup = re.search(r"\d{8}T\d{6}Z-r\d+", follow("backup", namespace))[0]
-    with Traffic(release):
-        release.upgrade({"extraEnv": [{"name": NEXT_RELEASE, "value": "1"}]})
+    service = namespace.get("service", release.name)["spec"]["clusterIP"]
+    # Like Traffic, the relay avoids reusing a source port, for which conntrack may remember a pod that is gone.
+    http, grpc = f"{service}:8848 source 0.0.0.0:3000-9999", f"{service}:9848"
+    with under_real_clients(namespace.folder / "clients", release.admin.token, http, grpc), Traffic(release) as traffic:
+        next_release = {"extraEnv": [{"name": NEXT_RELEASE, "value": "1"}]}
+        release.upgrade(next_release)
+        assert_gate_is_closed(Release(namespace).admin)
+        site.upgrade(next_release)
         wait_until_gate_opens(Release(namespace).admin)
 
         # The first pod that goes back refuses its data, so Kubernetes replaces no other one.
@@ -123,12 +144,17 @@ def test_upgrade_to_a_newer_command_version_goes_back_only_by_the_backup(namespa
         assert run(*rollback, check=False).returncode != 0
         assert eventually(restarted_pods, "a node exits") == ["config-center-2"]
         follow("rollback", namespace)
+    traffic.check_nothing_lost(site)
     lost = Release(namespace).admin.publish(key, "after")
 
+    run("helm", "uninstall", SITE, "--namespace", namespace.name, "--wait")
+    namespace.kubectl("delete", "pvc", f"data-{SITE}-0")
     assert key in follow("downgrade", namespace, BACKUP=backup, REVISION="1", PREVIOUS_CHART=str(CHART))
     release.wait_writable()
     restored = Release(namespace).admin.read(key)
     assert restored.text == "before" and restored.revision > lost["revision"]
+    observer = Client(install_observer(release), Release(namespace).admin.token, checked=False)
+    assert observer.read(key, consistency="strong").text == "before"
 
 
 def test_install_from_a_backup_in_an_object_store(namespace, object_store):
