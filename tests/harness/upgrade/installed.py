@@ -5,11 +5,12 @@ import contextlib
 import threading
 import types
 
+from harness import real_clients
 from harness.accounts import make_key
 from harness.client import Client
 from harness.load_balancer import LoadBalancer
 from harness.real_clients import KEY, RealClient, content
-from harness.upgrade.shop import CLIENTS, is_failure
+from harness.upgrade import shop
 
 RELAY = """global
     log stdout format raw local0 info
@@ -32,6 +33,14 @@ listen nacos
     bind 127.0.0.1:{grpc_port}
     server entry {grpc}
 """
+
+
+def apollo_java(at):
+    """Skips service discovery, at which an installation with TLS would name an https URL for the plain relay."""
+    return ["env", f"APOLLO_CONFIG_SERVICE={at.url}/apollo/prod", *real_clients.apollo_java(at)]
+
+
+CLIENTS = [apollo_java if kind is real_clients.apollo_java else kind for kind in shop.CLIENTS]
 
 
 class Relay(LoadBalancer):
@@ -80,7 +89,7 @@ def under_real_clients(directory, admin_token, http, grpc):
 
         responses = relay.responses()[earlier:]
         assert len(responses) > len(published), "the relay logs the requests"
-        assert [line for status, line in responses if is_failure(status, line)] == []
+        assert [line for status, line in responses if shop.is_failure(status, line)] == []
         for client in clients:
             assert [value for value, _ in client.values] == published, client.kind.__name__
 
