@@ -1,8 +1,11 @@
 """Real faults in a full playground: the right alerts reach Alertmanager, no others are active, no panel about the broken
-component looks healthy, and everything resolves after the repair. The rules are the shipped ones, with shorter waits."""
+component looks healthy, and everything resolves after the repair. Meanwhile, reads succeed and a watcher gets every
+change. The rules are the shipped ones, with shorter waits."""
 
+import concurrent.futures
 import contextlib
 import dataclasses
+import http.client
 import json
 import os
 import pathlib
@@ -10,7 +13,9 @@ import re
 import signal
 import ssl
 import subprocess
+import threading
 import time
+import urllib.error
 import urllib.parse
 import urllib.request
 
@@ -19,7 +24,7 @@ import yaml
 
 from harness.deploy.playground import KEY
 from harness.monitoring.dashboards import DASHBOARDS
-from harness.node import TIMEOUT_FACTOR, wait_until
+from harness.node import BINARY, TIMEOUT_FACTOR, environment, wait_until
 
 pytestmark = [pytest.mark.release, pytest.mark.long]
 
@@ -28,6 +33,8 @@ IGNORED = re.compile(
     "Watchdog|PrometheusNotificationsDropped|ConfigCenter"
     r"(\w+Burns\w+|CommitSlow|Errors|LeaderChangesOften|LogWriteSlow|Restarts|SlowRequests|WatchersLate)"
 )
+# A restart or failover activates other alerts for a moment. The shipped rules wait at least 30 seconds for that reason.
+MAX_TRANSIENT_SECONDS = 20
 
 # Panels are named "dashboard: title", optionally with ": legend". They are gauges, or graphs of a lag.
 LAGS = "overview: Delay of the archive and the copy in Redis"
@@ -126,6 +133,11 @@ def get_json(url):
         return json.load(response)
 
 
+def query(playground, expression):
+    url = f"{playground.told['prometheus']}/api/v1/query?query={urllib.parse.quote(expression)}"
+    return get_json(url)["data"]["result"]
+
+
 def pid_of(playground, name):
     """Finds the current process of a component by its log, because the playground prints only the first one."""
     for child in subprocess.check_output(["pgrep", "-P", str(playground.process.pid)], text=True).split():
@@ -189,22 +201,71 @@ def shorten_waits(playground):
     wait_until(lambda: get_json(url)["data"]["activeAlertmanagers"], "Prometheus finds Alertmanager")
 
 
-def names_of(alert):
-    labels = alert["labels"]
+def names_of(labels):
     return {labels["alertname"], f"{labels['alertname']} {labels.get('host')}"}
+
+
+def is_unexpected(labels, expected):
+    return not IGNORED.fullmatch(labels["alertname"]) and names_of(labels).isdisjoint(expected)
 
 
 def assert_alerts(playground, required=(), allowed=()):
     """Alertmanager has the required alerts, and no unexpected one is there, or even pending in Prometheus."""
     delivered = get_json(playground.told["alertmanager"] + "/api/v2/alerts")
     active = get_json(playground.told["prometheus"] + "/api/v1/alerts")["data"]["alerts"]
-    missing = set(required).difference(*map(names_of, delivered))
+    missing = set(required).difference(*(names_of(alert["labels"]) for alert in delivered))
     unexpected = [
-        alert["labels"]
-        for alert in delivered + active
-        if not IGNORED.fullmatch(alert["labels"]["alertname"]) and names_of(alert).isdisjoint([*required, *allowed])
+        alert["labels"] for alert in delivered + active if is_unexpected(alert["labels"], [*required, *allowed])
     ]
     assert not missing and not unexpected, f"missing: {missing}, unexpected: {unexpected}"
+
+
+def assert_no_false_alarm(playground, fault, since):
+    """Checks Prometheus' history, which also has the alerts that have resolved since that monotonic time."""
+    history = query(playground, f"max_over_time((time() - ALERTS_FOR_STATE)[{time.monotonic() - since:.0f}s:1s])")
+    assert not set(fault.alerts).difference(*(names_of(each["metric"]) for each in history))
+    for each in history:
+        if is_unexpected(each["metric"], [*fault.alerts, *fault.allowed_alerts]):
+            seconds = float(each["value"][1])
+            print(f"  {each['metric']['alertname']} was active for {seconds:.0f} s")
+            assert seconds <= MAX_TRANSIENT_SECONDS, each["metric"]
+
+
+@contextlib.contextmanager
+def reading(balancers, tls, token):
+    """Every read during the block must succeed. It tries the next load balancer only if it gets no response."""
+    done = threading.Event()
+
+    def read():
+        for url in balancers:
+            request = urllib.request.Request(f"{url}/v1/configs/{KEY}", headers={"Authorization": f"Bearer {token}"})
+            try:
+                with urllib.request.urlopen(request, context=tls, timeout=30) as response:
+                    return response.read()
+            except urllib.error.HTTPError:
+                raise
+            except (OSError, http.client.HTTPException):
+                if url == balancers[-1]:
+                    raise
+
+    def keep_reading():
+        while not done.wait(0.1):
+            assert read().startswith(b"fault: ")
+
+    with concurrent.futures.ThreadPoolExecutor() as threads:
+        reader = threads.submit(keep_reading)
+        try:
+            yield
+        finally:
+            done.set()
+        reader.result()
+
+
+def start_watcher(playground, balancers, file):
+    """The process appends each content that it gets to the file."""
+    file.touch()
+    options = ["--server", balancers, "--ca-file", playground.told["ca_file"], "--initial", "--exec", f"cat >>{file}"]
+    return subprocess.Popen([BINARY, "watch", KEY, *options], env=environment(playground.home))
 
 
 def looks_healthy(playground, name):
@@ -212,9 +273,8 @@ def looks_healthy(playground, name):
     dashboard, title, *legend = name.split(": ")
     [panel] = [each for each in DASHBOARDS[dashboard]["panels"] if each["title"] == title]
     [target] = [each for each in panel["targets"] if legend in ([], [each["legendFormat"]])]
-    query = target["expr"].replace("$job", ".+").replace("$instance", ".+").replace("$__rate_interval", "1m")
-    response = get_json(f"{playground.told['prometheus']}/api/v1/query?query={urllib.parse.quote(query)}")
-    shown = [float(each["value"][1]) for each in response["data"]["result"]]
+    expression = target["expr"].replace("$job", ".+").replace("$instance", ".+").replace("$__rate_interval", "1m")
+    shown = [float(each["value"][1]) for each in query(playground, expression)]
     if panel["type"] != "gauge":
         return any(value < 1 for value in shown)
     steps = panel["fieldConfig"]["defaults"]["thresholds"]["steps"]
@@ -223,7 +283,7 @@ def looks_healthy(playground, name):
     ]
 
 
-def test_alerts_fire_and_resolve(play):
+def test_alerts_fire_and_resolve(play, request, tmp_path):
     playground = play("--full")
     balancers = ",".join(playground.told["load_balancers"])
     tls = ssl.create_default_context(cafile=playground.told["ca_file"])
@@ -234,8 +294,9 @@ def test_alerts_fire_and_resolve(play):
             urllib.request.urlopen(playground.told["load_balancers"][0] + "/v1/session", context=tls, timeout=5).close()
         assert [panel for panel in panels if looks_healthy(playground, panel) != healthy] == []
 
-    def assert_serves(content, stopped_copies=()):
-        assert playground.command("get", KEY, server=balancers) == content
+    def assert_serves(stopped_copies=()):
+        assert playground.command("get", KEY, server=balancers) == published[-1]
+        assert watched.read_text() == "".join(published)
         for copy in {"archive", "edge"}.difference(stopped_copies):
             status = json.loads(playground.command("cluster", copy, "status", "-o", "json", server=balancers))
             assert status.get("lag_revisions") == 0, copy
@@ -244,23 +305,31 @@ def test_alerts_fire_and_resolve(play):
     playground.log_in()
     eventually(playground.log_in, balancers)
     playground.command("app", "add", "shop")
-    content = "fault: none\n"
-    playground.publish(content)
+    key = json.loads(playground.command("key", "add", "shop", "-o", "json"))["key"]
+    published, watched = ["fault: none\n"], tmp_path / "watched"
+    playground.publish(published[-1])
+    watcher = start_watcher(playground, balancers, watched)
+    request.addfinalizer(watcher.wait)
+    request.addfinalizer(watcher.kill)
+    eventually(assert_serves)
     # A healthy playground makes no backups.
     eventually(assert_panels, {panel for fault in FAULTS.values() for panel in fault.panels} - {BACKUP}, True)
     eventually(assert_alerts, playground)
 
     for name, fault in FAULTS.items():
         print(time.strftime("%X"), name, flush=True)
-        with injected(playground, fault):
+        began = time.monotonic()
+        reads = contextlib.nullcontext() if fault.outage else reading(playground.told["load_balancers"], tls, key)
+        with reads, injected(playground, fault):
             if not fault.outage:
-                content = f"fault: {name}\n"
-                eventually(playground.publish, content, balancers)
+                published.append(f"fault: {name}\n")
+                eventually(playground.publish, published[-1], balancers)
                 copies = {"archive": "ConfigCenterArchiveDown", "edge": "ConfigCenterEdgeCopyDown"}
-                eventually(assert_serves, content, [copy for copy, alert in copies.items() if alert in fault.alerts])
+                eventually(assert_serves, [copy for copy, alert in copies.items() if alert in fault.alerts])
             eventually(assert_alerts, playground, fault.alerts, fault.allowed_alerts)
             # Rates cover a minute, so after a longer wait a misleading panel could merely have run out of data.
             eventually(assert_panels, fault.panels, False, seconds=20)
         eventually(assert_alerts, playground)
-        eventually(assert_serves, content)
+        eventually(assert_serves)
+        assert_no_false_alarm(playground, fault, began)
     playground.stop()
