@@ -5,7 +5,9 @@ import signal
 
 import pytest
 
+from harness.archive import KEY, publish, wait_until_forgotten
 from harness.cluster.archived import FORGETFUL
+from harness.errors import has_reason
 from harness.node import wait_until
 from harness.postgres import ROLE
 
@@ -36,6 +38,27 @@ def test_leader_fails_at_any_time(archived, seed):
             it.goes_on()
             it.group[leader].start(wait=False)
             it.group.wait_caught_up()
+    it.check()
+
+
+def test_older_leader_leaves_a_migrated_archive_alone_and_loses_no_history(archived):
+    """The test migrates the schema, as an upgraded leader would. Resetting the version stands for upgrading the rest."""
+    it = archived(settings=FORGETFUL)
+    publish(it.group.client(1), 1, 2, 3, 4, 5)
+    wait_until_forgotten(it.group.client(1), 1)
+    with it.load(nodes_fail=True):
+        for table in ("release", "audit"):
+            it.postgres.sql(f"ALTER TABLE config_center.{table} ADD COLUMN of_next_release text")
+        it.postgres.sql("UPDATE config_center.migration SET version = version + 1")
+        it.group[it.group.wait_leader()].restart()
+        wait_until(lambda: has_reason(it.status().get("trouble", ""), "archive_schema_newer"), "the leader refuses", 60)
+
+        position = it.postgres.sql("SELECT * FROM config_center.position")
+        it.goes_on()
+        for number in it.group.nodes:  # The nodes keep only the last three releases, so this reads the archive.
+            assert it.group.client(number).read(KEY, version=1).text == "a: 1\n"
+        assert it.postgres.sql("SELECT * FROM config_center.position") == position
+        it.postgres.sql("UPDATE config_center.migration SET version = version - 1")
     it.check()
 
 
