@@ -237,6 +237,20 @@ def test_revocation_ends_the_wait(admin, app, program, publish):
         waiting.result()
 
 
+def test_stopping_node_sends_a_waiting_program_to_another_node(make_node):
+    """After a 204, the program would ask the same node again."""
+    node = make_node()
+    admin = log_in(node)
+    admin.publish("dev/shop/default/a.yaml", "a: 1\n")
+    program = Program(node, admin, "shop")
+    cursor = program.ask()["cursor"]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        waiting = pool.submit(program.ask, expect=503, after=cursor, applied=cursor, wait="5m")
+        wait_until(lambda: states(admin, "shop") == {"a.yaml": "applied"}, "the program waits")
+        node.stop()
+        assert waiting.result()["error"]["reason"] == "node_stopping_use_another"
+
+
 def test_people_get_the_configs_of_an_application_without_one_called_application(cli, app, publish):
     publish("order.yaml", "Timeout: 3000\n")
     assert cli("get", f"dev/{app}", "--merged").stdout == "Timeout=3000\n"

@@ -30,8 +30,10 @@ SMALL_LOAD = {"writers": 2, "readers": 1, "watchers": 2, "streamers": 1, "pause"
 
 
 def is_failure(status, log_line):
-    if status == 503 and "POST /v1/merged/" in log_line:
-        return False  # This is how a stopping node sends a waiting library to another node.
+    # A stopping node sends a waiting library elsewhere with 503: docs/reference/client-protocol.md. The termination
+    # state "----" excludes the 503 of a load balancer that has reached no node.
+    if status == 503 and "POST /v1/merged/" in log_line and " ---- " in log_line:
+        return False
     return status not in (200, 201, 202, 204, 304, 404, 412)
 
 
