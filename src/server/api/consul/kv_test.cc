@@ -439,6 +439,7 @@ TEST_F(ConsulKv, AnswersTheFirstRequestsOfClients) {
   EXPECT_EQ(text(api.get("/v1/status/leader")), R"("127.0.0.1:8300")");
   EXPECT_EQ(text(api.get("/v1/catalog/datacenters")), R"(["dc1"])");
   EXPECT_EQ(native::json_of(api.get("/v1/agent/self")).at("Config").at("Datacenter"), "dc1");
+  EXPECT_EQ(native::json_of(api.get("/v1/agent/self")).at("Config").at("Version"), "1.1.0");
 }
 
 }  // namespace

@@ -69,6 +69,8 @@ http::Handler fact(service::Context& context, json::value (*value)(const service
 }
 
 constexpr std::string_view kServer = "127.0.0.1:8300";
+// Tools compare this with Consul's releases to decide which APIs they can use, so it must not follow our own version.
+constexpr const char* kConsulVersion = "1.1.0";
 
 json::value leader(const service::Context& context) {
   return json::string(context.group->status().stale ? std::string_view() : kServer);
@@ -81,7 +83,7 @@ json::value agent(const service::Context& context) {
            {{"Datacenter", context.mappings->datacenters().front()},
             {"NodeName", "config-center"},
             {"Server", true},
-            {"Version", context.node_version}}},
+            {"Version", kConsulVersion}}},
           {"Member", {{"Name", "config-center"}, {"Addr", "127.0.0.1"}, {"Status", 1}}}};
 }
 json::value datacenters(const service::Context& context) {
