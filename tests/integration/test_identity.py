@@ -151,6 +151,21 @@ def test_no_token_outlives_the_secret_that_signed_it(make_node):
     log_in(node).put("/v1/session", headers=console, expect=200)
 
 
+def test_retry_is_refused_once_the_secret_of_its_fingerprint_is_dropped(make_node):
+    """The node can no longer tell it from another request, so it neither confirms nor repeats the change."""
+    old, new = "the first secret, which signs the tokens", "another secret, which signs the tokens"
+    node = make_node(security_jwt_secret=old)
+
+    def publish(expect):
+        return log_in(node).publish("dev/shop/default/a.txt", "1", expect, headers={"Idempotency-Key": "the-same"})
+
+    first = publish(201)
+    node.restart(security_jwt_secret=new, security_previous_jwt_secret=old)
+    assert publish(201) == first
+    node.restart(security_jwt_secret=new, security_previous_jwt_secret="")
+    assert publish(422)["error"]["reason"] == "idempotency_key_reused"
+
+
 def test_token_expires(make_node):
     node = make_node(security_jwt_expiration="1s")
     client = log_in(node)
