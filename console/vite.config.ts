@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import react from "@vitejs/plugin-react";
-import { defineConfig, type Plugin } from "vite";
+import { defineConfig, type Plugin, type Rolldown } from "vite";
 
 // `npm run dev` asks this node; any that runs will do.
 const node = process.env["CONFIG_CENTER_SERVER"] ?? "http://127.0.0.1:8848";
@@ -44,6 +44,17 @@ const patientImports: Plugin = {
   },
 };
 
+// By default, each icon or hook that pages share becomes a file of its own, and a page requests dozens of them.
+// test/budget.test.ts limits what these groups may add to the first page.
+const chunkGroups: Rolldown.CodeSplittingGroup[] = [
+  { name: "initial", tags: ["$initial"] },
+  {
+    name: "shared",
+    test: /\/node_modules\/@(mantine|tabler|tanstack)\/|\/console\/src\/(api|components)\//,
+    minShareCount: 4,
+  },
+];
+
 export default defineConfig(({ command }) => ({
   // Relative, so that the console works below any path. The server adapts the links of index.html to each page.
   base: command === "build" ? "./" : "/console/",
@@ -55,6 +66,7 @@ export default defineConfig(({ command }) => ({
     target: "es2022",
     assetsInlineLimit: 0, // the policy allows no script or style from a data: address
     chunkSizeWarningLimit: 700,
+    rolldownOptions: { output: { codeSplitting: { groups: chunkGroups } } },
   },
   server: {
     fs: { allow: [".."] }, // docs/users/connect.md is shown, too
