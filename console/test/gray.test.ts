@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { violations } from "./axe.ts";
 import { useConsole } from "./console.ts";
 import { eventually } from "./node.ts";
+import { quiet } from "./quiet.ts";
 
 const console = useConsole();
 const { node } = console;
@@ -25,11 +26,13 @@ test("the config, its application and the list show a gray release, and its inst
   await page.getByRole("link", { name: /in \w+, Release 1/ }).click();
   await page.getByText("2 have release 1 · 1 has canary (100% of blue)").waitFor();
   await page.getByRole("link", { name: "View gray release" }).waitFor();
+  await quiet(page);
   assert.deepEqual(await violations(page), []);
 
   const list = await console.open("/gray");
   await list.getByText("canary (100% of blue) · 1 instance").waitFor();
   await list.getByRole("link", { name: "shop / application.yaml" }).click();
+  await quiet(list); // what is still loading moves the buttons
   await list.getByRole("button", { name: "Promote to all" }).click();
   await list.getByRole("dialog").getByRole("button", { name: "Promote to all" }).click();
   await list.getByText("Live on 1 of 3 instances").waitFor(); // none of them has asked again
@@ -54,6 +57,8 @@ test("with approvals, a gray release for one host starts from a change request, 
   await page.getByRole("button", { name: "Publish" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByText("Some instances", { exact: true }).click();
+  // The preview changes the height of the dialog, which would move its controls during a click.
+  await dialog.getByRole("group").getByRole("status").waitFor();
   await dialog.getByRole("combobox", { name: "Addresses" }).fill("10.0.0.7");
   await page.keyboard.press("Enter");
   const percent = dialog.getByRole("textbox", { name: "Percentage of instances" });
@@ -65,6 +70,8 @@ test("with approvals, a gray release for one host starts from a change request, 
 
   const gray = page.getByRole("region", { name: "Gray release canary" });
   for (const text of ["10.0.0.7", "50%", "Started by ben, content by admin"]) await gray.getByText(text).waitFor();
+  await dialog.waitFor({ state: "detached" });
+  await quiet(page);
   assert.deepEqual(await violations(page), []);
   await gray.getByRole("button", { name: "Abandon" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Abandon" }).click();
@@ -85,6 +92,7 @@ test("Abandon ends a gray release that has just taken a step, but not one that h
   });
   const confirm = page.getByRole("dialog").getByRole("button", { name: "Abandon" });
 
+  await quiet(page);
   await gray.getByRole("button", { name: "Abandon" }).click();
   await confirm.click();
   await page.getByText("has changed since revision").waitFor();
