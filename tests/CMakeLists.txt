@@ -12,7 +12,7 @@ add_subdirectory(fuzz)
 file(GLOB files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/console/test/*.test.ts)
 foreach(file IN LISTS files)
   get_filename_component(name ${file} NAME_WE)
-  cc_test(console/${name} console ci COMMAND node --import tsx --test --test-force-exit ${file}
+  cc_test(console/${name} console ci COMMAND node --import tsx/esm --test --test-force-exit ${file}
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/console)
   file(SIZE ${file} size)  # long files start first
   set_tests_properties(console/${name} PROPERTIES COST ${size} ENVIRONMENT "CONFIG_CENTER_BINARY=$<TARGET_FILE:config-center>")

@@ -1,12 +1,13 @@
 // WCAG 2.2 AA, as far as a program can tell: assert.deepEqual(await violations(page), [])
-import axe from "axe-core";
+import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 
+const source = readFileSync(new URL(import.meta.resolve("axe-core/axe.min.js")), "utf8");
 const rules = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
 
 // `within`: a selector; the whole page without.
 export async function violations(page: Page, within = "html"): Promise<string[]> {
-  if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
+  if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(source);
   return page.evaluate(
     async ([within, tags]) => {
       const { axe } = window as unknown as { axe: typeof import("axe-core") };

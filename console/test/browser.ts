@@ -1,6 +1,10 @@
 // Debian's Chromium, driven by playwright-core.
 import { existsSync } from "node:fs";
-import { chromium, type Browser, type BrowserContext } from "playwright-core";
+import { createRequire } from "node:module";
+import type { Browser, BrowserContext } from "playwright-core";
+
+// An import would have Node.js and tsx scan megabytes of CommonJS for exports, in each test file.
+const { chromium } = createRequire(import.meta.url)("playwright-core") as typeof import("playwright-core");
 
 function findChromium(): string {
   const folders = (process.env["PATH"] ?? "").split(":");

@@ -8,7 +8,7 @@ import { quiet } from "./quiet.ts";
 
 const LIMIT = 350 * 1024;
 
-if (!process.env["CONSOLE"]?.includes("/")) process.env["CONSOLE"] = "built";
+if (process.env["CONSOLE"] === "vite") process.env["CONSOLE"] = "built"; // only a build has the shipped sizes
 const console = useConsole();
 
 test("the start page loads at most 350 KiB, and neither editor nor charts", async () => {
