@@ -159,17 +159,28 @@ def run_ctest(selection, areas, environment):
 
 
 def run_pytest(selection, areas, environment):
-    """`areas` is the common pool, or one area with a wrapper."""
+    """`areas` is the common pool, or one area with its own workers."""
     paths = [path for area in areas for path in selection.areas[area]]
-    command = [*areas[0].wrapper.split(), "/usr/bin/python3", "-m", "pytest", "-q", "-rfE", "--durations=10", *paths]
+    command = [
+        *areas[0].wrapper.split(),
+        "/usr/bin/python3",
+        "-m",
+        "pytest",
+        "-q",
+        "-rfE",
+        "--instafail",
+        "--durations=10",
+        *paths,
+    ]
     command += [f"--tiers={','.join(selection.tiers)}", f"--journal={selection.journal}"]
     command += [f"--basetemp={tempfile.mkdtemp(dir=environment['TMPDIR'], prefix='')}"]
     command += [f"--timeout={4 * 3600 if 'stress' in selection.tiers else 2400}"]  # it only ends a test that hangs
-    if not areas[0].wrapper and (len(paths) > 1 or os.path.isdir(paths[0])):
+    workers = areas[0].workers or min(JOBS, 8)
+    if workers > 1 and (len(paths) > 1 or os.path.isdir(paths[0])):
         # This caches the rewritten assertions, on which every worker would otherwise spend ten seconds.
         call(*command, "--collect-only", env=environment | {"PYTHONDONTWRITEBYTECODE": ""}, capture_output=True)
-        # Each worker claims one of nine test beds for hosts. A restarted worker would retry the test that crashed it.
-        command += [f"--numprocesses={min(JOBS, 8)}", "--dist=loadfile", "--max-worker-restart=0"]
+        # A restarted worker would retry the test that crashed it.
+        command += [f"--numprocesses={workers}", "--dist=loadfile", "--max-worker-restart=0"]
     if selection.last_failed:
         command.append("--last-failed")
     status = call(*command, *selection.arguments, env=environment)
@@ -187,8 +198,8 @@ def plan(selection):
     areas = list(selection.areas)
     steps = [
         ("ctest", run_ctest, [area for area in areas if area.runner == "ctest"]),
-        ("pytest", run_pytest, [area for area in areas if area.runner == "pytest" and not area.wrapper]),
-        *((area.name, run_pytest, [area]) for area in areas if area.wrapper),
+        ("pytest", run_pytest, [area for area in areas if area.runner == "pytest" and not area.workers]),
+        *((area.name, run_pytest, [area]) for area in areas if area.workers),
         *((area.name, run_command, [area]) for area in areas if area.command),
     ]
     return [step for step in steps if step[2]]

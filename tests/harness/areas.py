@@ -22,7 +22,8 @@ class Area:
     preset: str = "release"  # of CMake, when its release tests are run by name
     runner: str = "pytest"  # or "ctest"; empty for a command
     root: bool = False  # none of its tests can run without root
-    wrapper: str = ""  # runs pytest in another environment, and therefore outside the common pool
+    workers: int = 0  # runs by itself with this many pytest processes, instead of in the common pool
+    wrapper: str = ""  # runs pytest in another environment; it needs `workers`
     build: str = ""  # a command that must succeed first; it runs in the background of earlier areas
     command: str = ""  # for bash, with further arguments in "$@"
 
@@ -44,8 +45,6 @@ AREAS = {area.name: area for area in [
     Area("console", "the web console in a browser", "ci", "services console", runner="ctest"),
     Area("linearizability", "histories of clusters under faults, checked by Porcupine", "ci", "faults", runner="ctest",
          targets="config-center disk_faults"),
-    Area("hosts", "whole installations on temporary hosts with systemd", "release", "services operations clients hosts",
-         PROGRAMS, root=True),
     Area("upgrade", "rolling upgrades under real clients", "release", "services clients", PROGRAMS),
     # An image has a size limit, which unoptimized code exceeds.
     Area("containers", "the images and Compose files, in Docker", "release stress", "containers", PROGRAMS,
@@ -64,11 +63,14 @@ AREAS = {area.name: area for area in [
     Area("integration", "the API and CLI of a node", "short ci stress",
          targets=f"{PROGRAMS} http_load dies_replay"),
     Area("fuzz", "the fuzzers' seeds and their mutations", "ci", targets="fuzz_replays", runner="ctest"),
+    # Linux can share the processors by session, and every service on a host has one: other tests would starve.
+    Area("hosts", "whole installations on temporary hosts with systemd", "release", "services operations clients hosts",
+         PROGRAMS, root=True, workers=3),
     Area("ldap", "logins with OpenLDAP and Samba", "release", "ldap", PROGRAMS, root=True,
-         wrapper="tests/ldap/isolated"),
+         workers=1, wrapper="tests/ldap/isolated"),
     Area("kubernetes", "the images and the Helm chart on Kubernetes", "release stress", "services clients kubernetes", PROGRAMS,
-         root=True, wrapper="tests/kubernetes/with_cluster"),
-    Area("arm64", "the cross build, under qemu", "release", "arm64", PROGRAMS, wrapper="tests/arm64/emulated",
+         root=True, workers=1, wrapper="tests/kubernetes/with_cluster"),
+    Area("arm64", "the cross build, under qemu", "release", "arm64", PROGRAMS, workers=1, wrapper="tests/arm64/emulated",
          build="script/package --architecture arm64"),
     stress("asan", "unit and integration tests with ASan and UBSan",
            "script/test --preset asan --short --ci unit integration services", root=True),

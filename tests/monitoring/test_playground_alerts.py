@@ -242,8 +242,8 @@ def reading(balancers, tls, token):
             try:
                 with urllib.request.urlopen(request, context=tls, timeout=30) as response:
                     return response.read()
-            except urllib.error.HTTPError:
-                raise
+            except urllib.error.HTTPError as error:
+                raise AssertionError(f"{url} responded with {error.code}: {error.read()}") from None
             except (OSError, http.client.HTTPException):
                 if url == balancers[-1]:
                     raise
