@@ -49,7 +49,10 @@ print_settings() {
   echo "kernel=$(uname -r)"
   [[ -d /run/systemd/system ]] && echo systemd=yes
   if ((EUID == 0)) || sudo -n true 2>/dev/null; then echo root=yes; fi
-  [[ -d "$kept" ]] && echo installed=yes
+  # The directory itself proves nothing: the lock creates it, and `deploy destroy` leaves it. Only root can look inside.
+  if [[ -e "$kept/written" ]] || { [[ -d "$kept" && ! -x "$kept" ]] && sudo -n test -e "$kept/written" 2>/dev/null; }; then
+    echo installed=yes
+  fi
   value=$(dpkg-query -W -f='${Version}' libstdc++6 2>/dev/null) && echo "libstdcxx=$value"
   echo "open_files=$(ulimit -Hn)"
   for name in net.core.somaxconn vm.overcommit_memory fs.file-max; do

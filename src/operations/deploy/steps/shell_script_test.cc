@@ -81,6 +81,20 @@ TEST_F(HostScript, TakesANodeForRemovedOnlyIfTheMembersAreKnown) {
   EXPECT_FALSE(is_removed("false", ""));
 }
 
+TEST_F(HostScript, ReportsAnInstallationOnlyAfterADeploymentHasWrittenFiles) {
+  const ShellVariables variables{{"kept", (directory.path() / "state").string()}, {"holder", "a test"}};
+  const auto is_installed = [&] {
+    return run(host_script("facts", "set +e; sudo() { false; }; print_settings", variables))
+        .output.contains("installed=yes");
+  };
+  ASSERT_TRUE(run(host_script("lock", "take_lock", variables)).good());
+  EXPECT_FALSE(is_installed());
+  ASSERT_TRUE(run("touch state/written").good());
+  EXPECT_TRUE(is_installed());
+  ASSERT_TRUE(run(host_script("removal", "forget_deployments", variables)).good());
+  EXPECT_FALSE(is_installed());
+}
+
 TEST_F(HostScript, IsNotConsumedByACommandThatReadsItsInput) {
   EXPECT_EQ(run("cat\necho after\n").output, "after\n");
 }
