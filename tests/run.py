@@ -28,6 +28,7 @@ import argparse
 import contextlib
 import dataclasses
 import hashlib
+import json
 import os
 import pathlib
 import shutil
@@ -77,7 +78,7 @@ def usage_error(message):
 
 def find_area(word):
     """The area and the absolute path for the name of an area, or for a path in one."""
-    path = pathlib.PurePath(word.removeprefix(f"{ROOT}/").removeprefix("tests/"))
+    path = pathlib.PurePath(os.path.normpath(word).removeprefix(f"{ROOT}/").removeprefix("tests/"))
     if not path.parts or path.parts[0] not in AREAS:
         usage_error(f'"{word}" is not an area, nor a file in one. script/test --help lists the areas')
     area = AREAS[path.parts[0]]
@@ -90,7 +91,8 @@ def parse(words):
     parser = argparse.ArgumentParser("script/test", add_help=False, allow_abbrev=False)
     for flag in (*TIERS, "last-failed", "resume"):
         parser.add_argument(f"--{flag}", action="store_true")
-    parser.add_argument("--preset")
+    presets = json.loads((TESTS.parent / "CMakePresets.json").read_text())["buildPresets"]
+    parser.add_argument("--preset", metavar="NAME", choices=[preset["name"] for preset in presets])
     options, arguments = parser.parse_known_args(words)
     areas = {}
     while arguments and not arguments[0].startswith("-"):
@@ -101,7 +103,11 @@ def parse(words):
     for area in areas:
         if tiers and not set(tiers) & set(area.tiers.split()):
             usage_error(f"{area.name} has no tests in that tier. Its tiers are: {area.tiers}")
-    if arguments and len({area.runner or area.name for area in areas}) != 1:
+    if arguments and not areas:
+        usage_error(
+            f'unknown option "{arguments[0]}". Those of pytest and CTest follow an area: see script/test --help'
+        )
+    if arguments and len({area.runner or area.name for area in areas}) > 1:
         usage_error(f'"{arguments[0]}" must follow areas that pytest runs, or that CTest runs: see script/test --help')
     if arguments and (fixed := [area.name for area in areas if area.command and "$@" not in area.command]):
         usage_error(f"{fixed[0]} takes no arguments")

@@ -32,9 +32,7 @@ def make_disk_directory(request):
 
 @pytest.fixture(scope="session")
 def package_directory(pytestconfig, tmp_path_factory):
-    """The output of script/package for the program under test, or CONFIG_CENTER_TEST_PACKAGES. Tests only read it."""
-    if directory := os.environ.get("CONFIG_CENTER_TEST_PACKAGES"):
-        return pathlib.Path(directory).resolve()
+    """The output of script/package for the program under test. Tests only read it."""
     base = tmp_path_factory.getbasetemp()
     return build_packages(BINARY, (base.parent if hasattr(pytestconfig, "workerinput") else base) / "packages")
 

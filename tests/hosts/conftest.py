@@ -1,6 +1,7 @@
 """Shared fixtures of the tests on hosts."""
 
 import os
+import pathlib
 import platform
 
 import pytest
@@ -12,13 +13,15 @@ collect_ignore = [] if RELEASE == "12" else ["test_replacing_hosts.py"]  # it be
 
 
 @pytest.fixture(scope="session")
-def packages(package_directory, tmp_path_factory):
+def packages(request, tmp_path_factory):
+    prebuilt = os.environ.get("CONFIG_CENTER_TEST_PACKAGES")
     # A package runs on the release that built it, and on later ones.
-    assert "CONFIG_CENTER_TEST_PACKAGES" in os.environ or platform.freedesktop_os_release()["VERSION_ID"] <= RELEASE, (
+    assert prebuilt or platform.freedesktop_os_release()["VERSION_ID"] <= RELEASE, (
         "hosts of Debian 12 cannot run a program that was built here: run script/package on Debian 12, "
         "and name its output directory in CONFIG_CENTER_TEST_PACKAGES"
     )
-    return Packages(package_directory, tmp_path_factory.mktemp("packages"))
+    directory = pathlib.Path(prebuilt).resolve() if prebuilt else request.getfixturevalue("package_directory")
+    return Packages(directory, tmp_path_factory.mktemp("packages"))
 
 
 @pytest.fixture(scope="module")

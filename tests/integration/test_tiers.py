@@ -152,12 +152,14 @@ def test_only_release_tests_need_the_fully_optimized_build(word, preset):
 
 
 def test_area_takes_the_arguments_of_its_runner():
-    selection = runner.parse(["tests/integration/test_cli.py", "-k", "cluster", "--preset", "dev"])
+    selection = runner.parse(["./tests/integration/test_cli.py", "-k", "cluster", "--preset", "dev"])
     assert selection.areas == {AREAS["integration"]: [str(TESTS / "integration/test_cli.py")]}
     assert (selection.arguments, selection.preset) == (["-k", "cluster"], "dev")
 
 
-@pytest.mark.parametrize("words", ["moon", "--moon", "-k login", "--short hosts", "cluster/test_moon.py", "asan -x"])
+@pytest.mark.parametrize(
+    "words", ["moon", "--moon", "-k login", "--short hosts", "cluster/test_moon.py", "asan -x", "--preset moon"]
+)
 def test_selection_that_would_not_run_as_asked_is_a_usage_error(words):
     with pytest.raises(SystemExit, match="2"):
         runner.parse(words.split())
