@@ -151,7 +151,7 @@ void add_check_environment(CLI::App& group, Session& session) {
   command->add_flag("--fix", options->fix, "Fix what is safe to fix (kernel settings, the clock), and check again");
   command->footer(examples({"config-center deploy check", "config-center deploy check -t prod.yaml --all",
                             "config-center deploy check --fix",
-                            "config-center deploy check --package config-center_1.0.0_amd64.deb",
+                            "config-center deploy check --package config-center_" CC_VERSION "_amd64.deb",
                             "config-center deploy check -t prod.yaml -o json"}));
   on_run(*command, session, [&session, options] { return check_hosts(session, *options); });
 }

@@ -158,8 +158,8 @@ void add_plan(CLI::App& group, Session& session) {
   add_topology_option(*command, options->file);
   add_package(*command, *options);
   add_skip_site(*command, *options);
-  command->footer(examples(
-      {"config-center deploy plan --package config-center_1.0.0_amd64.deb", "config-center deploy plan -o json"}));
+  command->footer(examples({"config-center deploy plan --package config-center_" CC_VERSION "_amd64.deb",
+                            "config-center deploy plan -o json"}));
   on_run(*command, session, [&session, options] { return plan(session, *options); });
 }
 
@@ -188,7 +188,7 @@ void add_deploy_apply(CLI::App& group, Session& session) {
   command->add_flag(
       "--end-sessions", options->rotation.end_sessions,
       "Remove the previous security.jwt_secret immediately, ending sessions that began before the rotation");
-  command->footer(examples({"config-center deploy apply --package config-center_1.0.0_amd64.deb",
+  command->footer(examples({"config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",
                             "config-center deploy apply -t prod.yaml", "config-center deploy apply --build",
                             "config-center deploy apply --rotate raft,jwt", "config-center deploy apply -o json"}));
   on_run(*command, session, [&session, options] { return deploy(session, *options); });

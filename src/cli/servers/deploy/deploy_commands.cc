@@ -8,9 +8,9 @@ namespace cc::cli {
 void add_deploy(CLI::App& root, Session& session) {
   CLI::App* group = add_command(root, "deploy", "Install and operate config-center on the hosts of a topology")
                         ->require_subcommand(1);
-  group->footer(
-      examples({"config-center deploy topology init --template three", "config-center deploy check",
-                "config-center deploy apply --package config-center_1.0.0_amd64.deb", "config-center deploy verify"}));
+  group->footer(examples({"config-center deploy topology init --template three", "config-center deploy check",
+                          "config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",
+                          "config-center deploy verify"}));
   add_topology(*group, session);
   add_check_environment(*group, session);
   add_plan(*group, session);
