@@ -25,6 +25,8 @@ from harness.node import BINARY, TIMEOUT_FACTOR, free_port, wait_until
 from harness.ports import Ports
 from harness.zip_files import zipped
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture
 def away(reader):

@@ -20,6 +20,8 @@ from harness.command import Command
 from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, wait_until
 from harness.terminal import Terminal, on_terminal
 
+pytestmark = pytest.mark.ci
+
 
 @pytest.fixture
 def cli(command, admin):

@@ -23,6 +23,8 @@ from harness.old_companies import (
 )
 from harness.old_nacos import OldNacos
 
+pytestmark = pytest.mark.ci
+
 SHOP = "prod/shop/default/application.properties"
 
 

@@ -12,6 +12,8 @@ from harness.client import Client, config, log_in, releases
 from harness.node import SANITIZER, wait_until
 from harness.raw import Closed, Raw, request
 
+pytestmark = pytest.mark.ci
+
 MEMORY = 24 << 20  # server.transfer_memory
 CLIENTS = 200
 LARGE = "dev/large/default/0.txt"
